@@ -112,6 +112,8 @@ restore:
   enabled: false
   # A time in UTC, such as 2026-01-31#14:05:00:000. Empty: the newest backup.
   until: ""
+  # Restore although the messages would expire earlier than in the former cluster.
+  dropUnconsumed: false
 
 # The nodes' service account, which gives them a web identity for the archive in S3.
 serviceAccount:

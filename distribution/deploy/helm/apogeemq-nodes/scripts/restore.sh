@@ -52,10 +52,10 @@ mkdir /tmp/backups
 ln -s /backups/"$prefix"-? /tmp/backups/
 
 APOGEE_NODE_NAME=$first APOGEE_STATE_DIR=$folder \
-    mqstore restoreNode "$folder" --from /tmp/backups ${UNTIL:+--until "$UNTIL"} ${OLD_CLAIMS:+--dryRun} 2>&1 | tee "$log" | sed -u '/^Start the nodes/d; /foundCluster/d'
+    mqstore restoreNode "$folder" --from /tmp/backups ${UNTIL:+--until "$UNTIL"} ${DROP_UNCONSUMED:+--dropUnconsumed} ${OLD_CLAIMS:+--dryRun} 2>&1 | tee "$log" | sed -u '/^Start the nodes/d; /foundCluster/d'
 grep -qE '^(Start the nodes|The backups can be restored)' "$log" || refuse "mqstore has failed."
-# Nobody reads a warning before the pods start. Most backups have messages that are due, and no value mends a damaged log.
-if grep '^warning: ' "$log" | grep -qvE 'raise fileReservedTime|was damaged on the broker'; then
+# Nobody reads a warning before the pods start. No value mends a damaged log.
+if grep '^warning: ' "$log" | grep -qv 'was damaged on the broker'; then
     refuse "mend the values or the Secret as the warnings say, and repeat the procedure."
 fi
 if [ -n "$OLD_CLAIMS" ]; then

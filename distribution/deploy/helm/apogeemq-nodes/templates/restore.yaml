@@ -85,6 +85,7 @@ spec:
             - {name: REPLICAS, value: {{ quote .Values.replicas }}}
             - {name: OLD_CLAIMS, value: {{ ternary (join " pvc/" $claims) "" (not (empty $hasOthers)) | quote }}}
             - {name: UNTIL, value: {{ .Values.restore.until | default "" | quote }}}
+            - {name: DROP_UNCONSUMED, value: {{ ternary "true" "" (not (empty .Values.restore.dropUnconsumed)) | quote }}}
             - {name: NODE_CONF, value: {{ include "apogeemq.nodeConf" . | replace "$" "$$" | quote }}}
             {{- include "apogeemq.env" $pod | nindent 12 }}
           {{- include "apogeemq.container" $pod | nindent 10 }}

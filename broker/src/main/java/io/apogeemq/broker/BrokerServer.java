@@ -6,6 +6,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.broker.config.ReplicationKeys;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.failover.NodeSeat;
 import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.offset.PopTakeover;
@@ -13,6 +14,7 @@ import io.apogeemq.broker.registration.NamesrvLookup;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
+import io.apogeemq.broker.storage.backup.RestoredRetention;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.FailingTasks;
@@ -78,6 +80,10 @@ public final class BrokerServer implements AutoCloseable {
     public BrokerServer(
             BrokerConfig configured, Machine runsOn, StoreFiles files, Optional<NodeSeat> seat) {
         RestoreMarker.requireAbsent(files, configured.store().rootDir());
+        RestoredRetention.require(
+                files,
+                configured.store().rootDir(),
+                configured.values().duration(RetentionKeys.FILE_RESERVED_TIME));
         ForeignFormats.refuse(
                 files,
                 new StoreLayout(configured.store().rootDir(), configured.store().commitLogDir()),

@@ -281,7 +281,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             subscriptions.settleWith(delays, pops::retryTopicForRedrive);
             var letters = new DeadLetterFeature(core).table();
             var copyJobs = new CopyJobFeature(core, delays, pops, letters);
-            new LongRetentions(core, archive, new RetentionFeature(core, copyJobs).retentions());
+            var retention = new RetentionFeature(core, copyJobs);
+            new LongRetentions(core, archive, retention.retentions());
             new GrowthFeature(core);
             var lookup = new LookupFeature(core, delays, transactions, pops, letters);
             new QueryFeature(host, state, this::masterAtThisSite, lookup::delayed);
@@ -329,7 +330,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new LossFeature(host, stats);
             new SalvageFeature(core, site, follower, changeAcks);
             new BudgetFeature(core, broadcasts);
-            new ReconfigureFeature(core, follower, stored, process.roles());
+            new ReconfigureFeature(
+                    core, follower, stored, process.roles(), retention::requireHarmless);
             new StatusFeature(core, delays, follower);
             var lag = new LagFeature(core, delays);
             var inspect =

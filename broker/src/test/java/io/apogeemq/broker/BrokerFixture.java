@@ -315,6 +315,7 @@ public final class BrokerFixture implements AutoCloseable {
         return createTopic(topic, queues, perm, "");
     }
 
+    /** It may also remove queues that have unconsumed messages. */
     public Answer createTopic(String topic, int queues, int perm, String attributes) {
         return call(
                 RequestCode.UPDATE_AND_CREATE_TOPIC,
@@ -328,7 +329,7 @@ public final class BrokerFixture implements AutoCloseable {
                         0,
                         false,
                         attributes,
-                        false));
+                        true));
     }
 
     /** The header of a send, as clients build it. */

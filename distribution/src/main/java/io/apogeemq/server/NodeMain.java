@@ -25,6 +25,7 @@ import io.apogeemq.node.DataOwner;
 import io.apogeemq.node.Founding;
 import io.apogeemq.node.ImageVolume;
 import io.apogeemq.node.JoinMarker;
+import io.apogeemq.node.MovedStores;
 import io.apogeemq.node.Mover;
 import io.apogeemq.node.NodeBrokers;
 import io.apogeemq.node.NodeController;
@@ -131,6 +132,7 @@ public final class NodeMain implements ServerProgram {
         var network = new NodeNetwork(node);
         network.checkMachine(start.warnings()::add);
         network.requireFreePorts();
+        MovedStores.check(node);
         List<String> lines = startServers(start, node);
         network.unreachablePeers().forEach(start.warnings()::add);
         return lines;

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +64,14 @@ final class ConfigAdmin {
     private final LiveConfig config;
     private final RoleChange role;
     private final SetChanges ofSet;
+    private final Consumer<Duration> retentionCheck;
 
-    ConfigAdmin(LiveConfig config, RoleChange role, SetChanges ofSet) {
+    ConfigAdmin(
+            LiveConfig config,
+            RoleChange role,
+            SetChanges ofSet,
+            Consumer<Duration> retentionCheck) {
+        this.retentionCheck = requireNonNull(retentionCheck, "retentionCheck");
         this.config = requireNonNull(config, "config");
         this.role = requireNonNull(role, "role");
         this.ofSet = requireNonNull(ofSet, "ofSet");
@@ -102,18 +109,17 @@ final class ConfigAdmin {
         Map<String, String> changes = PropertiesText.read(request.bodyBytes());
         changes.keySet().forEach(this::requireAllowed);
         SettingsChange.check(changes, BrokerConfigKeys.SCHEMA, config.values(), reply.rights());
-        if (changes.containsKey(RetentionKeys.FILE_RESERVED_TIME.name())
-                && reservedTime(changes).compareTo(MIN_RESERVED_TIME) < 0) {
-            reply.fail(
-                    ResponseCode.INVALID_PARAMETER,
-                    "fileReservedTime is below 1 hour, which would delete nearly all messages at the"
-                            + " next cleaning; if that is meant, set it in the configuration file");
-            return;
+        boolean drops = request.fields().booleanOr(SetChanges.CONSENT, false);
+        if (changes.containsKey(RetentionKeys.FILE_RESERVED_TIME.name())) {
+            Duration wanted = reservedTime(changes);
+            if (!drops && !ofSet.isPassedOn(changes)) {
+                retentionCheck.accept(wanted);
+            }
         }
         if (role.isAskedBy(changes)) {
             role.begin(changes, warnings -> confirm(changes, warnings, reply));
         } else if (ofSet.isAskedBy(changes)) {
-            ofSet.make(changes, reply, warnings -> confirm(changes, warnings, reply));
+            ofSet.make(changes, drops, reply, warnings -> confirm(changes, warnings, reply));
         } else {
             confirm(changes, config.update(changes), reply);
         }
@@ -126,6 +132,18 @@ final class ConfigAdmin {
             throw RequestRefused.invalid("a slave passes on only the settings of its replica set");
         }
         update(request, reply);
+    }
+
+    /** Handles PREVIEW_RETENTION. */
+    void previewRetention(RemotingCommand request, Reply reply) {
+        String value = request.fields().stringOr("value", "");
+        if (value.isEmpty()) {
+            ofSet.previewRemoval(RetentionKeys.FILE_RESERVED_TIME);
+        } else {
+            retentionCheck.accept(
+                    reservedTime(Map.of(RetentionKeys.FILE_RESERVED_TIME.name(), value)));
+        }
+        reply.succeed();
     }
 
     /** Handles REMOVE_SETTING. */
@@ -171,7 +189,15 @@ final class ConfigAdmin {
     }
 
     private Duration reservedTime(Map<String, String> changes) {
-        return RetentionKeys.read(BrokerConfigKeys.SCHEMA.update(config.values(), changes))
-                .fileReservedTime();
+        Duration wanted =
+                RetentionKeys.read(BrokerConfigKeys.SCHEMA.update(config.values(), changes))
+                        .fileReservedTime();
+        if (wanted.compareTo(MIN_RESERVED_TIME) < 0) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "fileReservedTime is below 1 hour, which would delete nearly all messages at the"
+                            + " next cleaning; if that is meant, set it in the configuration file");
+        }
+        return wanted;
     }
 }

@@ -10,7 +10,6 @@ import io.apogeemq.remoting.client.PassedOn;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.server.Reply;
@@ -32,6 +31,9 @@ import java.util.function.Supplier;
  * <p>Threads: the admin executor.
  */
 final class SetChanges {
+    /** The field by which an operator accepts that unconsumed messages expire. */
+    static final String CONSENT = "dropUnconsumed";
+
     /** Longer than a master waits for its slaves. */
     private static final Duration TIMEOUT = Duration.ofMillis(4_500);
 
@@ -56,12 +58,21 @@ final class SetChanges {
                 && changes.keySet().stream().anyMatch(SetKeys::contains);
     }
 
+    /** Whether the master decides, which knows better how far the groups are. */
+    boolean isPassedOn(Map<String, String> changes) {
+        return !host.isMaster() && isAskedBy(changes);
+    }
+
     /** @param succeed gets the warnings, once the replica set has confirmed the change */
-    void make(Map<String, String> changes, Reply reply, Consumer<List<String>> succeed) {
+    void make(
+            Map<String, String> changes,
+            boolean drops,
+            Reply reply,
+            Consumer<List<String>> succeed) {
         if (!host.isMaster()) {
             BrokerConfigKeys.SCHEMA.update(
                     host.live().values(), changes); // refuses a wrong value first
-            passOn(changes);
+            passOn(changes, drops);
             succeed.accept(host.live().update(changes));
             return;
         }
@@ -78,7 +89,7 @@ final class SetChanges {
                 });
     }
 
-    private void passOn(Map<String, String> changes) {
+    private void passOn(Map<String, String> changes, boolean drops) {
         Map<String, String> ofSet = new TreeMap<>(changes);
         ofSet.keySet().removeIf(key -> !SetKeys.contains(key));
         String address =
@@ -86,7 +97,7 @@ final class SetChanges {
         var request =
                 RemotingCommand.request(
                         RequestCode.STORE_SETTINGS,
-                        CommandHeader.EMPTY,
+                        out -> out.put(CONSENT, Boolean.toString(drops)),
                         PropertiesText.write(ofSet));
         Response answer;
         try {
@@ -99,6 +110,10 @@ final class SetChanges {
         if (!answer.isSuccess()) {
             throw new RequestRefused(answer.code(), "master " + address + ": " + answer.remark());
         }
+    }
+
+    void previewRemoval(ConfigKey key) {
+        stored.ifPresent(it -> it.requireNotShorterOnNode(key));
     }
 
     void remove(String name, boolean mayShorten, Reply reply) {

@@ -250,13 +250,19 @@ public final class StoredSettings {
      * @param mayShorten whether the operator accepts a shorter retention
      */
     synchronized void remove(ConfigKey key, boolean mayShorten) {
-        if (!mayShorten && isShorter(key, Optional.empty(), running(key))) {
+        if (!mayShorten) {
+            requireNotShorterOnNode(key);
+        }
+        state.confirmations().requireReplicas();
+        append(Map.of(key, Optional.empty()), !mayShorten);
+    }
+
+    void requireNotShorterOnNode(ConfigKey key) {
+        if (isShorter(key, Optional.empty(), running(key))) {
             throw RequestRefused.invalid(
                     "without its stored value, %s would fall from %s to %s, and older messages would be deleted; nothing was changed. To go on, add --dropUnconsumed"
                             .formatted(key, live.values().text(key), ofNode.text(key)));
         }
-        state.confirmations().requireReplicas();
-        append(Map.of(key, Optional.empty()), !mayShorten);
     }
 
     private void append(Map<ConfigKey, Optional<String>> values, boolean keepsLonger) {

@@ -1,20 +1,20 @@
 package io.apogeemq.broker.storage;
 
+import io.apogeemq.broker.config.ArchiveKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.Progress.Place;
 import io.apogeemq.broker.topic.TopicCheck;
+import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.light.LightQueueState;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +26,9 @@ import org.slf4j.LoggerFactory;
  */
 final class RetentionChanges implements TopicCheck {
     private static final Logger log = LoggerFactory.getLogger(RetentionChanges.class);
-    private static final int NAMES_SHOWN = 5;
 
     private final Core core;
-    private final MessageReads store;
+    private final MessageStore store;
 
     RetentionChanges(Core core) {
         this.core = core;
@@ -59,59 +58,98 @@ final class RetentionChanges implements TopicCheck {
         // Without the attribute, messages of any age stay until their log file is deleted.
         boolean isShortened = before.map(it -> kept.compareTo(it) < 0).orElse(after.isPresent());
         if (isShortened) {
-            requireConsumed(present, core.host().clock().millis() - kept.toMillis());
+            long beforeMillis = ago(kept);
+            UnconsumedCount.of(
+                            core,
+                            present,
+                            UnconsumedCount.queuesOf(present),
+                            it -> endOfOlder(it, beforeMillis))
+                    .requireNone(
+                            "the shorter retention of topic '%s' would drop"
+                                    .formatted(present.topicName()),
+                            UnconsumedCount.BY_COMMAND_OR_CONSOLE);
+        }
+        if (LiteAttributes.isLite(present)) {
+            requireChannelsKept(present, wanted);
         }
     }
 
-    private void requireConsumed(TopicConfig config, long beforeMillis) {
-        String topic = config.topicName();
-        SortedMap<String, Long> byGroup = new TreeMap<>();
-        Map<Integer, Long> byQueue = new HashMap<>();
-        core.progress()
-                .placesIn(config)
-                .forEach(
-                        place -> {
-                            long lost = expiring(place, beforeMillis);
-                            if (lost > 0) {
-                                byGroup.merge(place.group(), lost, Long::sum);
-                            }
-                            if (place.topic().equals(topic)) {
-                                byQueue.merge(place.queueId(), lost, Math::max);
-                            }
-                        });
-        long inQueues = 0;
-        for (int id = 0; id < Math.max(config.readQueueNums(), config.writeQueueNums()); id++) {
-            var ofNobody = new Progress.Place("", topic, id, 0);
-            inQueues += byQueue.computeIfAbsent(id, any -> expiring(ofNobody, beforeMillis));
-        }
-        // Other queues lead to the same messages, so the numbers must not be added.
-        long unconsumed = byGroup.values().stream().reduce(inQueues, Math::max);
-        if (unconsumed > 0) {
-            throw RequestRefused.invalid(
-                    "the shorter retention of topic '%s' would drop %d unconsumed messages (%s); nothing was changed. To go on, use mqadmin updateTopic --dropUnconsumed, or dropUnconsumed=true in the console"
-                            .formatted(topic, unconsumed, whose(byGroup)));
+    /** Lite groups can't read a topic of another type. */
+    private void requireChannelsKept(TopicConfig present, TopicConfig wanted) {
+        Optional<Duration> before = LiteAttributes.expiration(present);
+        Optional<Long> idleSince =
+                LiteAttributes.isLite(wanted)
+                        ? LiteAttributes.expiration(wanted)
+                                .filter(
+                                        after ->
+                                                before.map(it -> after.compareTo(it) < 0)
+                                                        .orElse(true))
+                                .map(this::ago)
+                        : Optional.of(Long.MAX_VALUE);
+        if (idleSince.isPresent()) {
+            Map<String, Long> ends =
+                    store
+                            .lightQueues()
+                            .idle(present.topicName(), idleSince.get(), Integer.MAX_VALUE)
+                            .stream()
+                            .collect(
+                                    Collectors.toMap(
+                                            LightQueueState::name, LightQueueState::maxOffset));
+            var channels =
+                    ends.keySet().stream().map(it -> UnconsumedCount.beginning(it, 0)).toList();
+            UnconsumedCount.of(core, present, channels, it -> ends.getOrDefault(it.topic(), 0L))
+                    .requireNone(
+                            "the lite topics of '%s' would lose".formatted(present.topicName()),
+                            UnconsumedCount.BY_COMMAND_OR_CONSOLE);
         }
     }
 
-    private long expiring(Progress.Place place, long beforeMillis) {
-        long begin = Math.max(place.offset(), store.minOffset(place.topic(), place.queueId()));
-        long end =
-                store.offsetByTime(
-                        place.topic(), place.queueId(), beforeMillis, TimeBoundary.LOWER);
-        return Math.max(0, end - begin);
+    /** Refuses a lower {@code fileReservedTime}, for the first topic that would lose a message. */
+    void requireHarmless(Duration ofLog) {
+        if (ofLog.compareTo(ofBroker()) >= 0) {
+            return;
+        }
+        long beforeMillis = ago(ofLog);
+        boolean hasArchive = !core.host().live().values().text(ArchiveKeys.LOCATION).isEmpty();
+        for (TopicConfig config : core.topics().configs().table().topics().values()) {
+            String topic = config.topicName();
+            Optional<Duration> own = Retention.of(config);
+            List<Place> queues = UnconsumedCount.queuesOf(config);
+            if (core.topics().system().contains(topic)
+                    || own.filter(it -> it.compareTo(ofLog) <= 0).isPresent()
+                    || queues.stream().noneMatch(it -> hasOlder(it, beforeMillis))) {
+                continue;
+            }
+            // The archive keeps the topic's own queues, but no light queues.
+            boolean isArchived = hasArchive && own.isPresent();
+            UnconsumedCount.of(
+                            core,
+                            config,
+                            queues,
+                            it ->
+                                    isArchived && it.topic().equals(topic)
+                                            ? 0
+                                            : endOfOlder(it, beforeMillis))
+                    .requireNone(
+                            "in topic '%s' alone, the lower fileReservedTime would drop"
+                                    .formatted(topic),
+                            UnconsumedCount.BY_COMMAND);
+        }
     }
 
-    private static String whose(SortedMap<String, Long> byGroup) {
-        if (byGroup.isEmpty()) {
-            return "no group reads it";
-        }
-        String shown =
-                byGroup.entrySet().stream()
-                        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                        .limit(NAMES_SHOWN)
-                        .map(it -> it.getValue() + " of group '" + it.getKey() + "'")
-                        .collect(Collectors.joining(", "));
-        return byGroup.size() > NAMES_SHOWN ? shown + ", and more groups" : shown;
+    /** One read, where a search would take many. */
+    private boolean hasOlder(Place queue, long beforeMillis) {
+        long first = store.minOffset(queue.topic(), queue.queueId());
+        return first < store.maxOffset(queue.topic(), queue.queueId())
+                && store.storeTimestamp(queue.topic(), queue.queueId(), first) < beforeMillis;
+    }
+
+    private long endOfOlder(Place place, long beforeMillis) {
+        return store.offsetByTime(place.topic(), place.queueId(), beforeMillis, TimeBoundary.LOWER);
+    }
+
+    private long ago(Duration age) {
+        return core.host().clock().millis() - age.toMillis();
     }
 
     private Duration ofBroker() {

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RetentionFeature implements TopicRetention.Rules, TopicChangeListener {
     private final RetentionTask task;
     private final CopyJobFeature copyJobs;
+    private final RetentionChanges changes;
     private final Map<String, Duration> retentions = new ConcurrentHashMap<>();
 
     public RetentionFeature(Core core, CopyJobFeature copyJobs) {
@@ -26,8 +27,15 @@ public final class RetentionFeature implements TopicRetention.Rules, TopicChange
         topics.addListener(this);
         topics.table().topics().values().forEach(this::note);
         core.holds().forgetsTopic(retentions::remove);
-        core.topics().check(new RetentionChanges(core));
+        this.changes = new RetentionChanges(core);
+        core.topics().check(changes);
+        new QueueRemovals(core);
         core.host().onStart(() -> task.expireTopics(this));
+    }
+
+    /** Refuses a {@code fileReservedTime} that would drop unconsumed messages. Reads the disk. */
+    public void requireHarmless(Duration fileReservedTime) {
+        changes.requireHarmless(fileReservedTime);
     }
 
     @Override

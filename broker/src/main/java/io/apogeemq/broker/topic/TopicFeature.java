@@ -18,6 +18,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_B
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPIC_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPIC_STATS_INFO;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TOPIC_SUMMARIES;
+import static io.apogeemq.remoting.code.RequestCode.PREVIEW_TOPIC_UPDATE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
 
@@ -124,6 +125,7 @@ public final class TopicFeature {
                 MASTER);
         host.serve(
                 UPDATE_AND_CREATE_TOPIC_LIST, topics::createOrUpdateAll, CREATE_ALL, ADMIN, MASTER);
+        host.serve(PREVIEW_TOPIC_UPDATE, topics::previewUpdate, CREATE_ALL, ADMIN, MASTER);
         host.serve(DELETE_TOPIC_IN_BROKER, topics::delete, Permission.topic(DELETE), ADMIN, MASTER);
         host.serve(
                 GET_TOPIC_CONFIG,

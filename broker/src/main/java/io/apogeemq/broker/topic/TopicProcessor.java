@@ -139,11 +139,23 @@ public final class TopicProcessor {
             wanted.add(checked(topic, topic.attributes()));
         }
         confirmations.requireReplicas();
-        wanted.forEach(this::requireHarmless);
+        if (!request.fields().booleanOr("force", false)) {
+            wanted.forEach(this::requireHarmless);
+        }
         wanted.forEach(topic -> topics.charges().saving(topic, reply));
         topics.createOrUpdateAll(wanted);
         log.info("topics set by an administrator count={}", wanted.size());
         answerWhenRegistered(confirmations.confirm(), reply);
+    }
+
+    /** Handles PREVIEW_TOPIC_UPDATE. */
+    void previewUpdate(RemotingCommand request, Reply reply) {
+        for (TopicConfig topic : TopicConfigList.fromJson(request.bodyBytes()).topicConfigList()) {
+            if (topics.find(topic.topicName()).isPresent()) {
+                requireHarmless(checked(topic, topic.attributes()));
+            }
+        }
+        reply.succeed();
     }
 
     Stream<Setting> attributes(SettingScope scope) {

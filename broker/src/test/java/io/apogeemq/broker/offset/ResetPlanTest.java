@@ -113,7 +113,7 @@ class ResetPlanTest {
         group.ask(
                 RequestCode.UPDATE_AND_CREATE_TOPIC,
                 new CreateTopicRequestHeader(
-                        "T", "TBW102", 1, 3, 0, "SINGLE_TAG", 0, false, "", false));
+                        "T", "TBW102", 1, 3, 0, "SINGLE_TAG", 0, false, "", true));
 
         moves(RESET, new ResetOffsetRequestHeader("T", "CG", 2, 2, -1, true));
 

@@ -133,7 +133,7 @@ class OldRouteSendsTest {
     private void setOrdered(int queues, int perm) {
         var header =
                 new CreateTopicRequestHeader(
-                        "T", "TBW102", queues, queues, perm, "SINGLE_TAG", 0, true, "", false);
+                        "T", "TBW102", queues, queues, perm, "SINGLE_TAG", 0, true, "", true);
         assertEquals(SUCCESS, broker.call(RequestCode.UPDATE_AND_CREATE_TOPIC, header).code());
     }
 

@@ -185,6 +185,56 @@ class TopicRetentionTest {
         assertEquals(ResponseCode.SUCCESS, update("T", "+message.type=FIFO", false).code());
     }
 
+    @Test
+    void aShorterRetentionOfTheBrokerNeedsAConfirmationToo() {
+        commit("Slow", 2);
+        ask(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                Map.of("topic", "Other", "consumerGroup", "Slow", "commitOffset", "1"));
+
+        Answer refused = keepForHours(2, false);
+        assertTrue(
+                refused.code() != ResponseCode.SUCCESS
+                        && refused.remark().contains("3 of group 'Slow'"),
+                refused::toString);
+        assertEquals(ResponseCode.SUCCESS, keepForHours(4, false).code());
+        assertEquals(ResponseCode.SUCCESS, keepForHours(2, true).code());
+        commit("Slow", 5);
+        assertEquals(ResponseCode.SUCCESS, keepForHours(1, false).code());
+    }
+
+    @Test
+    void fewerQueuesNeedAConfirmationWhileMessagesAreUnconsumed() {
+        broker.createTopic("Wide", 2, 6);
+        broker.send("Wide", 1);
+        broker.awaitVisible("Wide", 1, 1);
+
+        assertRefused("hide 1 unconsumed messages (no group reads it)", "Wide", "");
+        assertEquals(ResponseCode.SUCCESS, update("Wide", "", true).code());
+    }
+
+    @Test
+    void aShorterLifeOfLiteTopicsNeedsAConfirmationWhileTheyAreUnconsumed() {
+        broker.call(LiteClient.createTopic("Chats", ""));
+        broker.call(LiteClient.bindGroup("L", "Chats"));
+        broker.send("Chats", 0, PropertyKeys.LITE_TOPIC + "\1x");
+        broker.awaitVisible("%LMQ%$Chats$x", 0, 1);
+        broker.skip(Duration.ofHours(3));
+
+        assertRefused("(1 of group 'L')", "Chats", "+lite.topic.expiration=60");
+        assertRefused("(1 of group 'L')", "Chats", "+message.type=NORMAL");
+        assertEquals(
+                ResponseCode.SUCCESS, update("Chats", "+lite.topic.expiration=600", false).code());
+    }
+
+    private Answer keepForHours(int hours, boolean drops) {
+        return broker.call(
+                RemotingCommand.request(
+                        RequestCode.UPDATE_BROKER_CONFIG,
+                        out -> out.put("dropUnconsumed", Boolean.toString(drops)),
+                        ("fileReservedTime=" + hours).getBytes(StandardCharsets.UTF_8)));
+    }
+
     private void assertRefused(String remark, String topic, String attributes) {
         Answer answer = update(topic, attributes, false);
         assertTrue(

@@ -155,11 +155,48 @@ public final class BrokerContents {
      * @param topics their attributes are changes: {@code +name} sets, {@code -name} removes
      */
     public void updateTopics(List<TopicConfig> topics) {
+        updateTopics(topics, false);
+    }
+
+    /** @param dropUnconsumed whether the change may hide or drop messages that a group has yet to consume */
+    public void updateTopics(List<TopicConfig> topics, boolean dropUnconsumed) {
         calls.ask(
                 "creation of topics",
                 address,
                 RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+                dropUnconsumed ? out -> out.put("force", "true") : CommandHeader.EMPTY,
                 new TopicConfigList(topics).toJson());
+    }
+
+    /** Throws what {@link #updateTopics} would throw for existing topics, and changes nothing. */
+    public void previewTopics(List<TopicConfig> topics) {
+        calls.ask(
+                "the change of topics",
+                address,
+                RequestCode.PREVIEW_TOPIC_UPDATE,
+                new TopicConfigList(topics).toJson());
+    }
+
+    /** Throws while a topic has unconsumed, delayed or undecided messages. */
+    public void previewDeletion(String topic) {
+        calls.ask(
+                "deletion of topic '" + topic + "'",
+                address,
+                RequestCode.PREVIEW_TOPIC_DELETION,
+                new TopicHeader(topic));
+    }
+
+    /**
+     * Throws if a {@code fileReservedTime} would drop unconsumed messages, and changes nothing.
+     *
+     * @param value empty for the removal of the stored value
+     */
+    public void previewRetention(String value) {
+        calls.ask(
+                "the change of fileReservedTime",
+                address,
+                RequestCode.PREVIEW_RETENTION,
+                out -> out.put("value", value));
     }
 
     /** Committed offsets by {@code topic@group} and queue id. */

@@ -226,10 +226,19 @@ public final class Cluster {
      * @return a note for the operator; usually empty
      */
     public String updateBrokerConfig(String brokerAddress, Map<String, String> changes) {
+        return updateBrokerConfig(brokerAddress, changes, false);
+    }
+
+    /** @param dropUnconsumed whether a lower {@code fileReservedTime} may drop messages that a group has yet to consume */
+    public String updateBrokerConfig(
+            String brokerAddress, Map<String, String> changes, boolean dropUnconsumed) {
         return calls.ask(
                         "the change of settings of broker '" + brokerAddress + "'",
                         brokerAddress,
                         RequestCode.UPDATE_BROKER_CONFIG,
+                        dropUnconsumed
+                                ? out -> out.put("dropUnconsumed", "true")
+                                : CommandHeader.EMPTY,
                         PropertiesText.write(changes))
                 .remark();
     }

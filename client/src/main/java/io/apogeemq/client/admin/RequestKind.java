@@ -33,7 +33,9 @@ enum RequestKind {
                     RequestCode.GET_TOPIC_CONFIG,
                     RequestCode.PREVIEW_CLONE_OFFSET,
                     RequestCode.PREVIEW_FREE_DISK,
-                    RequestCode.PREVIEW_RESET_OFFSET ->
+                    RequestCode.PREVIEW_RESET_OFFSET,
+                    RequestCode.PREVIEW_TOPIC_DELETION,
+                    RequestCode.PREVIEW_TOPIC_UPDATE ->
                     SHARED_READ;
             case RequestCode.AUTH_CREATE_ACL,
                     RequestCode.AUTH_CREATE_USER,

@@ -111,7 +111,7 @@ public final class Topics {
     /**
      * Creates or updates a topic on one broker.
      *
-     * @param dropUnconsumed whether a shorter retention may drop messages that a group has yet to consume
+     * @param dropUnconsumed whether the change may hide or drop messages that a group has yet to consume
      */
     public void update(
             String brokerAddress,

@@ -291,7 +291,8 @@ class ConsumeCommandTest {
         awaitStored(cluster, "reborn", 5);
         try (var command = follow("reborn --count 20")) {
             command.awaitLines(5);
-            cluster.run("deleteTopic -c DefaultCluster -t reborn").assertSucceeded();
+            cluster.run("deleteTopic --dropUnconsumed -c DefaultCluster -t reborn")
+                    .assertSucceeded();
             command.awaitWarning("Waiting for 'broker-a'");
             create("reborn -r 1 -w 1");
             send(6, 20, "reborn");

@@ -308,7 +308,7 @@ class EverydayCommandsTest {
     void deletesATopicThatOnlyOneMasterOfTheClusterHas() {
         prepare("Lonely", "unused", 1);
 
-        assertDone(run("deleteTopic", "-c", "DefaultCluster", "-t", "Lonely"));
+        assertDone(run("deleteTopic", "--dropUnconsumed", "-c", "DefaultCluster", "-t", "Lonely"));
 
         assertEquals(1, run("topicRoute", "-t", "Lonely").exitCode());
     }

@@ -46,7 +46,11 @@ class MetadataCommandsTest {
 
     @Test
     void anExportIsAppliedToAnotherClusterAfterADryRun(@TempDir Path folder) throws IOException {
-        source.done("updateTopic -c DefaultCluster -t orders -r 4 -w 3 -a +message.type=FIFO");
+        for (String set : List.of("broker-a", "broker-b")) {
+            source.done(
+                    "updateTopic -t orders -r 4 -w 3 -a +message.type=FIFO -b "
+                            + source.address(set));
+        }
         source.done("updateSubGroup -c DefaultCluster -g billing -r 5");
         source.done("updateQuota -g billing --messages 200");
         source.done("updateTopic -c DefaultCluster -t %DLQ%billing -r 1 -w 1");

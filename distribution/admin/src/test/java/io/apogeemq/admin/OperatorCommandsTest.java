@@ -126,7 +126,11 @@ class OperatorCommandsTest {
 
     @Test
     void aChangeOfThePermissionKeepsQueuesAndAttributes() {
-        cluster.done("updateTopic -c DefaultCluster -t refunds -r 3 -w 2 -a +message.type=FIFO");
+        for (String set : List.of("broker-a", "broker-b")) {
+            cluster.done(
+                    "updateTopic -t refunds -r 3 -w 2 -a +message.type=FIFO -b "
+                            + cluster.address(set));
+        }
         String broker = cluster.address("broker-a");
 
         cluster.assertPrints(

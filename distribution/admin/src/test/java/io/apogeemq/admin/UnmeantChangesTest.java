@@ -83,7 +83,7 @@ class UnmeantChangesTest {
         cluster.done("resetOffsetByTime -g behind -t orders -s 0" + onFirst);
         cluster.done("updateSubGroup -c DefaultCluster -g done");
         cluster.done("resetOffsetByTime -g done -t orders -s now");
-        cluster.done("updateTopic -c DefaultCluster -t orders -r 1 -w 2");
+        cluster.done("updateTopic -c DefaultCluster -t orders -r 1 -w 2 --dropUnconsumed");
 
         String text = cluster.done(dryRun).replaceAll(" +", " ");
         JsonObject json = cluster.json(dryRun);

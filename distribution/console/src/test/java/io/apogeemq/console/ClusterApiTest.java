@@ -100,7 +100,10 @@ class ClusterApiTest {
 
     @Test
     void createsOnEveryMasterAndNeverChangesATopicThatExists() {
-        var created = api.json("/topics", "{\"topic\":\"once\",\"messageType\":\"fifo\"}");
+        var created =
+                api.json(
+                        "/topics",
+                        "{\"topic\":\"once\",\"messageType\":\"fifo\",\"replicaSets\":\"all\"}");
 
         assertEquals(2, created.arrayOrEmpty("brokers").size());
         assertProblem(409, "exists", api.post("/topics", "{\"topic\":\"once\",\"queues\":1}"));
@@ -117,7 +120,7 @@ class ClusterApiTest {
     void putsOrderedLiteAndDeduplicatingTopicsOnOneReplicaSet() {
         for (String form :
                 List.of(
-                        "topic=sole-a&replicaSets=auto&messageType=fifo",
+                        "topic=sole-a&messageType=fifo",
                         "topic=sole-b&replicaSets=auto&messageType=lite",
                         "topic=sole-c&replicaSets=auto&attributes=dedup.window%3D1m",
                         "topic=sole-d&queues=&replicaSets=one")) {

@@ -293,7 +293,7 @@ public record TwoTeams(String nameServers, ClientTls tls, Http console, Path fol
                 updateTopic -t TOPIC2
                 updateSubGroup -g GROUP2
                 deleteTopic -t TOPIC2 --dryRun
-                deleteTopic -t TOPIC2
+                deleteTopic -t TOPIC2 --dropUnconsumed
                 deleteSubGroup -g GROUP2 -c DefaultCluster
                 """;
         List<String> failed = new ArrayList<>();

@@ -309,7 +309,7 @@ class BroadcastTest {
             client.moveTo(gateway);
             client.expect(name, "1", "2");
 
-            cluster.servers.admin("deleteTopic", "-c", "Cluster", "-t", name);
+            cluster.servers.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", name);
             cluster.topic(name, 1, a);
             send(name, "3", "4");
 

@@ -189,7 +189,7 @@ final class Application {
         topics().forEach(
                         it ->
                                 fleet.insist(
-                                        "deleteTopic -c %s -t %s"
+                                        "deleteTopic --dropUnconsumed -c %s -t %s"
                                                 .formatted(BrokerHost.CLUSTER, it)));
         all.forEach(
                 it ->

@@ -217,7 +217,8 @@ final class OperationScripts {
         cluster.pass(4); // the stuck message becomes a retry
         member.beginAtFirst(true);
         trial.bystander.beginAtFirst(true);
-        if (trial.attempt("deleteTopic -c " + BrokerHost.CLUSTER + " -t " + topic)) {
+        if (trial.attempt(
+                "deleteTopic --dropUnconsumed -c " + BrokerHost.CLUSTER + " -t " + topic)) {
             trial.createTopic();
             trial.send();
         }

@@ -120,7 +120,7 @@ class StaleStoresTest extends ScriptedSites {
         send(east, 50);
         east.stop("b");
         east.awaitMaster(master, 0);
-        east.admin("deleteTopic -c Cluster -t Orders");
+        east.admin("deleteTopic --dropUnconsumed -c Cluster -t Orders");
         east.expireFirstFile(master);
         BrokerHost successor = east.startElected("b", settings);
         east.awaitMaster(master, 1);

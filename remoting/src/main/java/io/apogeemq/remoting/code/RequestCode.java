@@ -1017,6 +1017,15 @@ public final class RequestCode {
     /** Ours: removes a setting that a replica set on nodes has stored. Fields: {@code key}, {@code dropUnconsumed}. */
     public static final int REMOVE_SETTING = 30_441;
 
+    /** Ours: refuses what UPDATE_AND_CREATE_TOPIC_LIST would refuse for existing topics, and changes nothing. It has the same body. */
+    public static final int PREVIEW_TOPIC_UPDATE = 30_445;
+
+    /** Ours: refuses while a topic has unconsumed, delayed or undecided messages, and changes nothing. Field: {@code topic}. */
+    public static final int PREVIEW_TOPIC_DELETION = 30_446;
+
+    /** Ours: refuses a {@code fileReservedTime} that needs consent, and changes nothing. Field: {@code value}; empty for that of the node. */
+    public static final int PREVIEW_RETENTION = 30_447;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
 
     private RequestCode() {}

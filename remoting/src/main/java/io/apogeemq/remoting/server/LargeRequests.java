@@ -46,6 +46,7 @@ record LargeRequests(RequestProcessor processor, boolean carriesMessages)
     /** Tools send all topics or groups of a broker in one list, which is applied as a whole. */
     private static boolean isImport(RemotingCommand request, Reply reply) {
         return (request.code() == RequestCode.UPDATE_AND_CREATE_TOPIC_LIST
+                        || request.code() == RequestCode.PREVIEW_TOPIC_UPDATE
                         || request.code() == RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST)
                 && reply.rights().isSuperUser();
     }

@@ -62,7 +62,8 @@ final class BackupRun {
         this.choices = choices;
         this.warnings = warnings;
         settings.putAll(brokerConfig);
-        settings.keySet().retainAll(Manifest.SETTINGS);
+        settings.keySet()
+                .removeIf(it -> !Manifest.SETTINGS.contains(it) && !it.equals(Manifest.RETENTION));
     }
 
     Manifest run() throws IOException {

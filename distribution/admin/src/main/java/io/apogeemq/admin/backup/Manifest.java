@@ -11,7 +11,7 @@ import java.util.Map;
  * One backup. It names its whole log, so it depends on no other backup.
  *
  * @param millis its time, by the broker's clock
- * @param settings the broker's values of {@link #SETTINGS}
+ * @param settings the broker's values of {@link #SETTINGS} and {@link #RETENTION}
  * @param chunks the log from start to end
  */
 record Manifest(
@@ -26,6 +26,8 @@ record Manifest(
 
     static final String CLUSTER_NAME = "brokerClusterName";
     static final String BROKER_NAME = "brokerName";
+
+    static final String RETENTION = "fileReservedTime";
 
     /** Those that identify the broker or shape the files of its store. */
     static final List<String> SETTINGS =

@@ -22,6 +22,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,12 +36,17 @@ import java.util.Set;
 public final class NodeRestore {
     private final NodeSettings node;
     private final Path backups;
+    private final boolean dropUnconsumed;
     private final PrintStream out;
     private final Map<SetBackup, StoreSwap> sets = new LinkedHashMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    /** @param backups has a folder for each replica set */
-    public NodeRestore(NodeSettings node, Path backups, PrintStream out) {
+    /**
+     * @param backups has a folder for each replica set
+     * @param dropUnconsumed whether the restored messages may expire early
+     */
+    public NodeRestore(NodeSettings node, Path backups, boolean dropUnconsumed, PrintStream out) {
+        this.dropUnconsumed = dropUnconsumed;
         this.node = node;
         this.backups = backups;
         this.out = out;
@@ -64,6 +70,7 @@ public final class NodeRestore {
                                 new StoreLayout(set.store(), set.broker().store().commitLogDir())));
             }
             requireSpace();
+            requireRetention(sets.keySet());
             new DataOwner(node).closeFolder();
             Map<SetBackup, StoreLayout> targets = new LinkedHashMap<>();
             for (var set : sets.entrySet()) {
@@ -90,7 +97,9 @@ public final class NodeRestore {
     /** Reads the backups that {@link #run} would restore, and returns the same. It writes nothing, and the node may run. */
     public boolean verify(OptionalLong until, PrintStream err) throws IOException {
         boolean isSound = true;
-        for (SetBackup set : find(until)) {
+        List<SetBackup> found = find(until);
+        requireRetention(found);
+        for (SetBackup set : found) {
             if (set.verify()) {
                 out.println(
                         "verified %s: messages up to %s"
@@ -133,6 +142,21 @@ public final class NodeRestore {
                             .formatted(backups));
         }
         return found;
+    }
+
+    private void requireRetention(Collection<SetBackup> found) throws IOException {
+        if (dropUnconsumed) {
+            return;
+        }
+        long hours = 0;
+        for (SetBackup set : found) {
+            hours = Math.max(hours, set.lackingHours().orElse(0));
+        }
+        if (hours > 0) {
+            throw new CommandFailed(
+                    "the backup's messages would expire early, so nothing was restored; write fileReservedTime=%d into node.conf of all nodes, or add --dropUnconsumed"
+                            .formatted(hours));
+        }
     }
 
     private boolean canBind(int port) {

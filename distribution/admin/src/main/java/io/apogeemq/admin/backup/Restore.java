@@ -4,11 +4,13 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.state.LogEnds;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.broker.state.RestoredUntil;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
+import io.apogeemq.broker.storage.backup.RestoredRetention;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.checkpoint.QueueRegistry;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,8 +65,14 @@ public final class Restore {
      * @return false if the broker's log had damage already when it was copied
      */
     public boolean run(OptionalInt number, OptionalLong until) throws IOException {
+        return run(number, until, false);
+    }
+
+    /** @param keepsRetention whether a broker must refuse the store if its messages would expire early there */
+    public boolean run(OptionalInt number, OptionalLong until, boolean keepsRetention)
+            throws IOException {
         try {
-            return run(RestorePoint.find(folder, number, until), until.isPresent());
+            return run(RestorePoint.find(folder, number, until), until.isPresent(), keepsRetention);
         } catch (DamagedBackup e) {
             throw new IOException(
                     e.getMessage()
@@ -72,7 +81,8 @@ public final class Restore {
         }
     }
 
-    private boolean run(RestorePoint point, boolean isCut) throws IOException {
+    private boolean run(RestorePoint point, boolean isCut, boolean keepsRetention)
+            throws IOException {
         List<Path> found = contents();
         if (!found.isEmpty()) {
             throw new CommandFailed(
@@ -86,15 +96,28 @@ public final class Restore {
         Files.createFile(marker); // fails for the second of two restores
         files.forceDirectory(layout.rootDir());
         long damagedBytes;
+        long hours = 0;
         try {
             damagedBytes = write(point, tables, isCut);
+            if (keepsRetention) {
+                var retention = BackupRetention.of(folder, point, Optional.empty());
+                Duration usual =
+                        retention
+                                .original()
+                                .orElse(
+                                        config(point.after())
+                                                .values()
+                                                .duration(RetentionKeys.FILE_RESERVED_TIME));
+                hours = retention.needed(usual, clock.millis()).toHours();
+                RestoredRetention.write(files, layout.rootDir(), hours);
+            }
         } catch (IOException | RuntimeException e) {
             removeAll();
             throw e;
         }
         files.delete(marker);
         files.forceDirectory(layout.rootDir());
-        report(point, damagedBytes);
+        report(point, hours, damagedBytes);
         return damagedBytes == 0;
     }
 
@@ -184,7 +207,7 @@ public final class Restore {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private void report(RestorePoint point, long damagedBytes) {
+    private void report(RestorePoint point, long hours, long damagedBytes) {
         Manifest ofOffsets = point.before().orElse(point.after());
         out.println("restored " + layout.rootDir());
         out.println(
@@ -199,6 +222,9 @@ public final class Restore {
                         + ofOffsets.number());
         out.println("start the broker with these settings:");
         settings(point.after()).forEach(setting -> out.println("  " + setting));
+        if (hours > 0) {
+            out.println("  " + Manifest.RETENTION + "=" + hours);
+        }
         if (damagedBytes > 0) {
             out.println(
                     damagedBytes

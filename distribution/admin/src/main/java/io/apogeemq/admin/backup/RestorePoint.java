@@ -2,7 +2,9 @@ package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.common.message.RecordLayout;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -101,5 +103,18 @@ record RestorePoint(long millis, Optional<Manifest> before, Manifest after) {
         List<Chunk> all = new ArrayList<>(before.map(Manifest::chunks).orElse(List.of()));
         after.chunks().stream().filter(chunk -> chunk.from() >= certainBelow()).forEach(all::add);
         return all;
+    }
+
+    /** The store time of the first record, or the time of the backup if that is unreadable. */
+    long oldestMillis(BackupFolder folder) throws IOException {
+        if (!chunks().isEmpty()) {
+            var head = ByteBuffer.wrap(folder.head(chunks().get(0), RecordLayout.MIN_RECORD_BYTES));
+            if (head.limit() == RecordLayout.MIN_RECORD_BYTES
+                    && RecordLayout.isMessage(head.getInt(RecordLayout.MAGIC))) {
+                int hostBytes = RecordLayout.bornHostBytes(head.getInt(RecordLayout.SYS_FLAG));
+                return head.getLong(RecordLayout.storeTimestamp(hostBytes));
+            }
+        }
+        return millis();
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.operation.SettingValue;
-import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.access.SavedUsers;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -13,13 +12,11 @@ import io.apogeemq.broker.reconfigure.SettingsTable;
 import io.apogeemq.common.access.SecretFile;
 import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.common.config.ConfigKey;
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.retention.RetentionConfig;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +78,7 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
             isSound &= folder.hasWholeRecords(chunk);
         }
         if (point.before().isEmpty()
-                && (point.chunks().isEmpty() || oldestMillis() > point.millis())) {
+                && (point.chunks().isEmpty() || point.oldestMillis(folder) > point.millis())) {
             throw point.tooEarly();
         }
         return isSound;
@@ -92,7 +89,7 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
         return point.chunks().stream().mapToLong(Chunk::bytes).sum() / 10 * 11;
     }
 
-    /** A sentence for each setting with which the broker would refuse the restored users, or refuse or delete the messages. */
+    /** A sentence for each setting with which the broker would refuse the restored users or messages. */
     List<String> misfits() throws IOException {
         List<String> sentences = new ArrayList<>();
         for (String key : Manifest.SETTINGS) {
@@ -110,14 +107,6 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
         if (keys.isPresent() && SavedUsers.areLocked(folder.tables(point.after()), keys.get())) {
             sentences.add(
                     "the node's password.key opens no password of the backup; give all nodes the keys of the former cluster before you start them");
-        }
-        RetentionConfig retention = RetentionKeys.read(broker.values());
-        long oldestMillis = oldestMillis();
-        Duration kept = kept(retention.fileReservedTime());
-        if (System.currentTimeMillis() - oldestMillis > kept.toMillis()) {
-            sentences.add(
-                    "%s has messages since %s, and those older than %s hours expire at once; to keep them, raise fileReservedTime on all nodes before you start them"
-                            .formatted(name(), TimeText.seconds(oldestMillis), kept.toHours()));
         }
         return sentences;
     }
@@ -137,32 +126,30 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
         return sentences;
     }
 
-    /** The retention that the set has stored counts, unless the node's own is set to a longer one. */
-    private Duration kept(Duration ofNode) throws IOException {
+    /** The hours that the node's retention needs, if it would let the messages expire early. */
+    OptionalLong lackingHours() throws IOException {
         ConfigKey key = RetentionKeys.FILE_RESERVED_TIME;
-        String row = SettingsTable.keyOf(ReplicationKeys.siteName(broker.values()), key.name());
+        Duration ofNode = broker.values().duration(key);
+        Optional<Duration> stored = storedRetention();
+        // What the set has stored counts, unless the node's own is set to a longer one.
+        Duration kept =
+                stored.filter(it -> !broker.values().isSet(key) || it.compareTo(ofNode) > 0)
+                        .orElse(ofNode);
+        Duration needed =
+                BackupRetention.of(folder, point, stored).needed(kept, System.currentTimeMillis());
+        return needed.equals(kept)
+                ? OptionalLong.empty()
+                : OptionalLong.of(needed.plusHours(1).minusMillis(1).toHours());
+    }
+
+    private Optional<Duration> storedRetention() throws IOException {
+        String row =
+                SettingsTable.keyOf(ReplicationKeys.siteName(broker.values()), Manifest.RETENTION);
         return Optional.ofNullable(
                         folder.tables(point.after()).files().get(SettingsTable.FILE_NAME))
                 .map(file -> SettingsTable.read(WireJson.object(file)).get(row))
                 .flatMap(SettingsTable.Row::value)
-                .map(text -> (Duration) SettingValue.of(key.name(), text))
-                .filter(stored -> !broker.values().isSet(key) || stored.compareTo(ofNode) > 0)
-                .orElse(ofNode);
-    }
-
-    /** The store time of the first record, or the time of the backup if that is unreadable. */
-    private long oldestMillis() throws IOException {
-        if (!point.chunks().isEmpty()) {
-            var head =
-                    ByteBuffer.wrap(
-                            folder.head(point.chunks().get(0), RecordLayout.MIN_RECORD_BYTES));
-            if (head.limit() == RecordLayout.MIN_RECORD_BYTES
-                    && RecordLayout.isMessage(head.getInt(RecordLayout.MAGIC))) {
-                int hostBytes = RecordLayout.bornHostBytes(head.getInt(RecordLayout.SYS_FLAG));
-                return head.getLong(RecordLayout.storeTimestamp(hostBytes));
-            }
-        }
-        return point.millis();
+                .map(text -> (Duration) SettingValue.of(Manifest.RETENTION, text));
     }
 
     private boolean differsIn(String key) {

@@ -11,6 +11,7 @@ import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -49,6 +50,7 @@ public final class UpdateBrokerConfig {
     private final Map<String, String> change;
 
     private final List<String> gaps = new ArrayList<>();
+    private final List<String> masters = new ArrayList<>();
     private boolean isOnlyInFiles;
 
     private UpdateBrokerConfig(Invocation call) {
@@ -77,7 +79,7 @@ public final class UpdateBrokerConfig {
                                 null,
                                 "dropUnconsumed",
                                 false,
-                                "with --unset: go on if that shortens the retention"))
+                                "go on although a lower fileReservedTime drops unconsumed messages"))
                 .examples(
                         "-c DefaultCluster -k fileReservedTime -v 168",
                         "-c DefaultCluster -k deleteWhen --unset")
@@ -99,6 +101,7 @@ public final class UpdateBrokerConfig {
             return;
         }
         Targets targets = call.arguments().has("brokerAddr") ? Targets.of(call) : ofCluster();
+        requireHarmless(call.arguments().has("brokerAddr") ? targets.addresses() : masters);
         targets.each(this::update);
         if (isOnlyInFiles && !targets.done().isEmpty()) {
             call.warn(
@@ -118,6 +121,7 @@ public final class UpdateBrokerConfig {
         List<BrokerNode> brokers = new ArrayList<>();
         for (BrokerNode master : census.masters()) {
             brokers.add(master);
+            masters.add(master.address());
             String stores = cluster.brokerStatus(master.address()).get(SettingRows.ARE_STORED);
             boolean isOnNodes = stores != null;
             boolean isStored = "true".equals(stores) && SetKeys.contains(key);
@@ -183,8 +187,15 @@ public final class UpdateBrokerConfig {
         return answers;
     }
 
+    private void requireHarmless(List<String> addresses) {
+        if (!call.arguments().has("dropUnconsumed")) {
+            addresses.forEach(it -> LossChecks.ofSetting(call.admin(), it, key, change.get(key)));
+        }
+    }
+
     private void update(String address) {
-        String remark = cluster.updateBrokerConfig(address, change);
+        // The masters have been asked. A slave, whose offsets lag, must not refuse what they take.
+        String remark = cluster.updateBrokerConfig(address, change, true);
         if (!remark.isEmpty()) {
             call.warn(address + ": " + remark);
         }
@@ -193,6 +204,7 @@ public final class UpdateBrokerConfig {
 
     private void unset() {
         Targets targets = Targets.of(call);
+        requireHarmless(targets.addresses());
         Existence before =
                 Existence.on(
                         targets,

@@ -56,7 +56,7 @@ final class Drain implements Operation {
                                 "producers turn to the other brokers; no send is refused",
                                 "keys move to other queues, so their order is lost",
                                 "consumed messages are not kept (see topicMove)",
-                                "broadcasting consumers are not waited for"))
+                                "a connected broadcasting group blocks until --ignoreGroup names it"))
                 .warningOf(new Effects(brokers).without(drained, target));
     }
 
@@ -192,7 +192,7 @@ final class Drain implements Operation {
     }
 
     private boolean isIgnored(Work work) {
-        return !work.group().isEmpty()
+        return !work.topic().isEmpty()
                 && (session.names("ignoreGroup").contains(work.group())
                         || session.names("ignoreTopic").contains(work.topic()));
     }
@@ -230,23 +230,26 @@ final class Drain implements Operation {
     private Remaining unread(TopicWork work, Collection<String> known) {
         Set<String> groups = new TreeSet<>(known);
         work.owner().ifPresent(groups::add);
-        if (groups.isEmpty() && work.broadcasting().isEmpty()) {
+        groups.addAll(work.broadcasting());
+        if (groups.isEmpty()) {
             return new Remaining(
                     work.messages(),
                     "no group has consumed the %d messages of '%s' (see topicMove and --ignoreTopic)"
                             .formatted(work.messages(), work.topic()));
         }
-        work.broadcasting().forEach(groups::remove);
         groups.removeAll(session.names("ignoreGroup"));
-        return Remaining.of(
-                groups.stream()
-                        .map(
-                                group ->
-                                        Remaining.unread(
-                                                group,
-                                                work.topic(),
-                                                work.unread(work.offsetsOf(group), work.ends())))
-                        .toList());
+        return Remaining.of(groups.stream().map(group -> unreadBy(group, work)).toList());
+    }
+
+    private static Remaining unreadBy(String group, TopicWork work) {
+        if (work.broadcasting().contains(group)) {
+            return new Remaining(
+                    1,
+                    "group '%s' broadcasts '%s', so only its members know what they have read; when they have caught up, add --ignoreGroup %s"
+                            .formatted(group, work.topic(), ShellQuoting.nested(group)));
+        }
+        return Remaining.unread(
+                group, work.topic(), work.unread(work.offsetsOf(group), work.ends()));
     }
 
     /** The job is kept until the step is recorded, so that a repeated step copies nothing twice. */

@@ -216,7 +216,7 @@ final class ApplyPlan {
         if (!inherited.isEmpty()) {
             admin.growth().putSettings(address, inherited);
         }
-        tables.of(address).applyTo(admin, address, MOST_IN_A_REQUEST);
+        tables.of(address).applyTo(admin, address, MOST_IN_A_REQUEST, false);
         users.get(address).applyToOthers(fanout, warnings);
     }
 

@@ -30,6 +30,10 @@ public final class ImportMetadata {
                 .with(OptionTexts.brokerOrCluster())
                 .required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's")
                 .flag(null, "dryRun", "only show what would change")
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "shorten retentions although unconsumed messages expire")
                 .examples(
                         "-c DefaultCluster -f export/metadata.json --dryRun",
                         "-c DefaultCluster -f export/metadata.json")
@@ -53,12 +57,16 @@ public final class ImportMetadata {
         TopicSpread spread = plan.letGroupsFollowTopics(call.admin(), call.hasNameServers());
         plan.notes().forEach(call::warn);
         boolean isDryRun = call.arguments().has("dryRun");
+        boolean drops = call.arguments().has("dropUnconsumed");
+        if (!drops) {
+            targets.addresses().forEach(it -> plan.of(it).requireHarmless(call.admin(), it));
+        }
         Set<String> reached = new HashSet<>();
         targets.each(
                 address -> {
                     if (!isDryRun) {
                         spread.bringTo(address, call::warn);
-                        plan.of(address).applyTo(call.admin(), address);
+                        plan.of(address).applyTo(call.admin(), address, Integer.MAX_VALUE, drops);
                     }
                     reached.add(address);
                 });

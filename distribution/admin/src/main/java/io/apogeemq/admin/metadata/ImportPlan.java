@@ -1,5 +1,7 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.GroupRetryPolicy;
@@ -23,7 +25,7 @@ import java.util.stream.Collectors;
 /**
  * What an import changes on each master. It deletes nothing, and a second run changes nothing.
  *
- * <p>A new topic keeps its total number of queues, spread evenly, so a topic with one queue stays in order.
+ * <p>A new topic keeps its total number of queues, spread evenly, so a topic with one queue stays in order. A FIFO, lite or de-duplicating topic goes to one master.
  * An existing topic keeps its brokers and queues, because a change would move keys or hide messages; the
  * exception is one that an interrupted import has created on some brokers only.
  *
@@ -105,6 +107,10 @@ final class ImportPlan {
                 (address, here) ->
                         Optional.ofNullable(here.topics().get(topic.topicName()))
                                 .ifPresent(it -> existing.put(address, it)));
+        Optional<String> problem = Placement.problemOfSpread(existing.values(), old -> topic);
+        if (problem.isPresent()) {
+            throw new CommandFailed("nothing was changed, because " + problem.get());
+        }
         Map<String, TopicConfig> shares = spread(topic, position);
         boolean fits =
                 existing.entrySet().stream()
@@ -153,8 +159,8 @@ final class ImportPlan {
     /** Each topic begins at another master, so that small topics don't all go to the first. */
     private Map<String, TopicConfig> spread(TopicConfig topic, int position) {
         List<String> masters = List.copyOf(present.keySet());
-        int count =
-                Math.min(masters.size(), Math.min(topic.readQueueNums(), topic.writeQueueNums()));
+        int sets = Placement.promisesOneSet(topic) ? 1 : masters.size();
+        int count = Math.min(sets, Math.min(topic.readQueueNums(), topic.writeQueueNums()));
         Map<String, TopicConfig> shares = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             shares.put(

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -113,20 +114,14 @@ record Metadata(
         return changes;
     }
 
-    /** Creates or updates the topics on a broker, then the groups; each of the two all or none. */
-    void applyTo(AdminClient admin, String address) {
-        applyTo(admin, address, Integer.MAX_VALUE);
-    }
-
-    /** The same with at most so many in a request. */
-    void applyTo(AdminClient admin, String address, int most) {
+    /**
+     * Creates or updates the topics on a broker, then the groups.
+     *
+     * @param most in a request, which changes all or none
+     */
+    void applyTo(AdminClient admin, String address, int most, boolean dropUnconsumed) {
         BrokerContents broker = admin.cluster().contents(address);
-        inParts(
-                topics.values().stream()
-                        .map(it -> it.withAttributes(asChanges(it.attributes())))
-                        .toList(),
-                most,
-                broker::updateTopics);
+        inParts(topicChanges(), most, it -> broker.updateTopics(it, dropUnconsumed));
         inParts(
                 groups.values().stream()
                         .map(it -> it.toBuilder().attributes(asChanges(it.attributes())).build())
@@ -140,5 +135,16 @@ record Metadata(
         for (int from = 0; from < all.size(); from += most) {
             request.accept(all.subList(from, Math.min(all.size(), from + most)));
         }
+    }
+
+    /** Throws if the broker would refuse these topics, since they drop unconsumed messages. */
+    void requireHarmless(AdminClient admin, String address) {
+        LossChecks.ofUpdate(admin, address, topicChanges());
+    }
+
+    private List<TopicConfig> topicChanges() {
+        return topics.values().stream()
+                .map(it -> it.withAttributes(asChanges(it.attributes())))
+                .toList();
     }
 }

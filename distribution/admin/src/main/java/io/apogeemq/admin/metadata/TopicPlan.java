@@ -72,6 +72,11 @@ final class TopicPlan {
                 return;
             }
         }
+        Optional<String> problem = Placement.problemOfSpread(existing, entry::over);
+        if (problem.isPresent() && replicaSets.orElse(1) < existing.size()) {
+            plan.decline(problem.get() + ", or write 'replicaSets: " + existing.size() + "'");
+            return;
+        }
         List<TopicConfig> updated = new ArrayList<>();
         for (ReplicaSet set : sets) {
             set.topic(name)

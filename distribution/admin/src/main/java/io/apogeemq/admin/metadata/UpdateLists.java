@@ -7,6 +7,7 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.GroupEdit;
+import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.admin.topic.TopicUpdate;
 import io.apogeemq.client.admin.BrokerContents;
@@ -33,7 +34,11 @@ public final class UpdateLists {
 
     public static Command ofTopics() {
         return command(
-                "updateTopicList",
+                Command.named("updateTopicList", Subject.METADATA)
+                        .flag(
+                                null,
+                                "dropUnconsumed",
+                                "go on although unconsumed messages are hidden or expire"),
                 "topic",
                 "[{\"topicName\": \"orders\", \"readQueueNums\": 8, \"writeQueueNums\": 8}]",
                 "topic",
@@ -42,7 +47,7 @@ public final class UpdateLists {
 
     public static Command ofGroups() {
         return command(
-                "updateSubGroupList",
+                Command.named("updateSubGroupList", Subject.METADATA),
                 "group",
                 "[{\"groupName\": \"billing\", \"retryMaxTimes\": 5}]",
                 "subscription group",
@@ -50,13 +55,12 @@ public final class UpdateLists {
     }
 
     private static Command command(
-            String name,
+            Command.Builder named,
             String noun,
             String sample,
             String apacheNoun,
             Function<MetadataFile, Metadata> reader) {
-        return Command.named(name, Subject.METADATA)
-                .destructive()
+        return named.destructive()
                 .purpose("create or change the " + noun + "s that a file lists")
                 .with(OptionTexts.brokerOrCluster())
                 .required("f", "filename", "a JSON file like " + sample)
@@ -113,12 +117,18 @@ public final class UpdateLists {
                                                             Metadata.asChanges(
                                                                     group.attributes()))));
                         });
+        boolean drops = !wanted.topics().isEmpty() && call.arguments().has("dropUnconsumed");
+        if (!drops) {
+            topics.forEach(
+                    (address, sent) ->
+                            LossChecks.ofUpdate(call.admin(), address, List.copyOf(sent.values())));
+        }
         targets.each(
                 address -> {
                     spread.bringTo(address, call::warn);
                     BrokerContents broker = call.admin().cluster().contents(address);
                     if (!topics.get(address).isEmpty()) {
-                        broker.updateTopics(List.copyOf(topics.get(address).values()));
+                        broker.updateTopics(List.copyOf(topics.get(address).values()), drops);
                     }
                     if (!groups.get(address).isEmpty()) {
                         broker.updateGroups(List.copyOf(groups.get(address).values()));

@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** Chooses the replica sets and the queues of a new topic. Threads: stateless. */
 public final class Placement {
@@ -30,10 +32,30 @@ public final class Placement {
 
     /** Order, channels and de-duplication hold within one replica set only. */
     public static boolean needsOneSet(TopicConfig topic) {
-        return topic.order()
-                || topic.type() == TopicType.FIFO
+        return topic.order() || promisesOneSet(topic);
+    }
+
+    /** The same without order topics, whose fixed list of queues can span replica sets. */
+    public static boolean promisesOneSet(TopicConfig topic) {
+        return topic.type() == TopicType.FIFO
                 || topic.type() == TopicType.LITE
                 || Deduplication.of(topic).isPresent();
+    }
+
+    /** Why a topic with these copies, one for each replica set, can't get such a promise at once. */
+    public static Optional<String> problemOfSpread(
+            Collection<TopicConfig> copies, UnaryOperator<TopicConfig> change) {
+        if (copies.size() < 2 || copies.stream().anyMatch(Placement::promisesOneSet)) {
+            return Optional.empty();
+        }
+        return copies.stream()
+                .map(change)
+                .filter(Placement::promisesOneSet)
+                .findAny()
+                .map(
+                        it ->
+                                "topic '%s' is on %d replica sets, but order, lite topics and de-duplication hold only within one; use a new topic, or change each set with 'mqadmin updateTopic -b'"
+                                        .formatted(it.topicName(), copies.size()));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicConfig;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -27,6 +28,18 @@ public final class TopicEdit {
                                                 + "'; 'mqadmin topicRoute' lists its brokers"));
     }
 
+    /** Throws if {@link #apply} would need {@code dropUnconsumed}, and changes nothing. */
+    public static void requireHarmless(
+            AdminClient admin,
+            String address,
+            String topic,
+            UnaryOperator<TopicConfig> edit,
+            Map<String, String> attributes) {
+        TopicConfig edited = edit.apply(present(admin, address, topic));
+        var changes = AttributeChanges.signed(edited.attributes(), attributes);
+        LossChecks.ofUpdate(admin, address, List.of(edited.withAttributes(changes)));
+    }
+
     /**
      * Returns the settings before the change.
      *
@@ -41,7 +54,7 @@ public final class TopicEdit {
         return apply(admin, address, topic, edit, attributes, false);
     }
 
-    /** @param dropUnconsumed whether a shorter retention may drop unconsumed messages */
+    /** @param dropUnconsumed whether the change may hide or drop unconsumed messages */
     public static TopicConfig apply(
             AdminClient admin,
             String address,

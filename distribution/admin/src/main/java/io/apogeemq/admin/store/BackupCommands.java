@@ -26,6 +26,10 @@ final class BackupCommands {
                 .required("f", "from", "the folder with the broker's backups")
                 .value("b", "backup", "number of the backup (default: the newest)")
                 .with(OptionTexts.time("u", "until", "stored until then"))
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "go on although the messages expire earlier than they would have")
                 .with(StoreCall.logDirOption())
                 .examples(
                         "restore /var/lib/apogeemq/store --from /mnt/backups/broker-a",
@@ -42,6 +46,10 @@ final class BackupCommands {
                         null,
                         "dryRun",
                         "only read the backups, and compare them with the node's settings")
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "go on although the messages expire earlier than they would have")
                 .examples(
                         "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups",
                         "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups --until 2026-01-31#14:05:00:000")
@@ -65,7 +73,7 @@ final class BackupCommands {
                         : OptionalInt.empty();
         OptionalLong until = arguments.plausibleTime("until");
         BackupFolder folder = BackupFolder.existing(Path.of(arguments.require("from")));
-        return new Restore(folder, layout, out).run(number, until)
+        return new Restore(folder, layout, out).run(number, until, !arguments.has("dropUnconsumed"))
                 ? MqStore.SOUND
                 : MqStore.DAMAGED;
     }
@@ -75,7 +83,12 @@ final class BackupCommands {
             throws IOException {
         OptionalLong until = arguments.plausibleTime("until");
         NodeSettings node = NodeSettings.read(layout.rootDir(), System.getenv(), List.of());
-        var restore = new NodeRestore(node, Path.of(arguments.require("from")), out);
+        var restore =
+                new NodeRestore(
+                        node,
+                        Path.of(arguments.require("from")),
+                        arguments.has("dropUnconsumed"),
+                        out);
         boolean isSound =
                 arguments.has("dryRun") ? restore.verify(until, err) : restore.run(until, err);
         return isSound ? MqStore.SOUND : MqStore.DAMAGED;

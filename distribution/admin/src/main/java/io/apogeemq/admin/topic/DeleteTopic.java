@@ -5,6 +5,7 @@ import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.admin.operation.TopicDeletion;
 
 /**
@@ -22,6 +23,10 @@ public final class DeleteTopic {
                 .required("t", "topic", "name of the topic")
                 .required("c", "clusterName", "its cluster")
                 .flag(null, "dryRun", "only show what it stores, and what each group has not read")
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "go on although it has unconsumed, delayed or undecided messages")
                 .examples("-c DefaultCluster -t orders --dryRun", "-c DefaultCluster -t orders")
                 .runs(DeleteTopic::run);
     }
@@ -40,6 +45,9 @@ public final class DeleteTopic {
                     json -> preview.write(json.member("clusterName", clusterName)), preview::print);
             preview.existence().warnIfAbsent(call, missing);
             return;
+        }
+        if (!call.arguments().has("dropUnconsumed")) {
+            change.addresses().forEach(it -> LossChecks.ofDeletion(call.admin(), it, topic));
         }
         Existence before =
                 Existence.on(

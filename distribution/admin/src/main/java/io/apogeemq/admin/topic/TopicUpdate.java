@@ -45,6 +45,10 @@ public record TopicUpdate(
     /** It changes nothing itself. */
     public Requests plan(Invocation call, List<String> addresses, TopicSpread spread) {
         Map<String, TopicConfig> present = present(call.admin(), addresses);
+        Optional<String> problem = Placement.problemOfSpread(present.values(), this::whole);
+        if (problem.isPresent()) {
+            throw new CommandFailed("nothing was changed, because " + problem.get());
+        }
         Map<String, TopicConfig> plan = configs(call, addresses, present);
         plan.keySet().stream()
                 .filter(it -> !present.containsKey(it))
@@ -59,11 +63,10 @@ public record TopicUpdate(
                 present.isEmpty() && isOneBroker ? elsewhere(call, addresses.get(0)) : present;
         Map<String, TopicConfig> plan = new LinkedHashMap<>();
         if (models.isEmpty()) {
-            places(call, addresses)
-                    .forEach(it -> plan.put(it, edit.apply(fresh).withAttributes(attributes)));
+            places(call, addresses).forEach(it -> plan.put(it, edited(call, fresh, true)));
             return plan;
         }
-        present.forEach((address, old) -> plan.put(address, edited(call, address, old)));
+        present.forEach((address, old) -> plan.put(address, edited(call, old, false)));
         List<String> lacking = addresses.stream().filter(it -> !present.containsKey(it)).toList();
         if (lacking.isEmpty()) {
             return plan;
@@ -79,7 +82,7 @@ public record TopicUpdate(
             throw new CommandFailed("nothing was changed, because " + advice(call, lacking, true));
         } else if (isOneBroker || (maySpread && !keepsOrder)) {
             var sent =
-                    edit.apply(isOneBroker ? model.withPerm(fresh.perm()) : model)
+                    edited(call, isOneBroker ? model.withPerm(fresh.perm()) : model, false)
                             .withAttributes(
                                     AttributeChanges.forCopy(model.attributes(), attributes));
             lacking.forEach(it -> plan.put(it, sent));
@@ -127,11 +130,14 @@ public record TopicUpdate(
         return present(admin, others);
     }
 
-    /** Unless the cluster was typed, a new topic that keeps an order goes to one set, as with apply. */
+    /** A new topic that keeps an order goes to one set, as with apply. An order topic spans a cluster that was typed. */
     private List<String> places(Invocation call, List<String> addresses) {
-        if (addresses.size() == 1
-                || call.isTyped("clusterName")
-                || !Placement.needsOneSet(whole(fresh))) {
+        TopicConfig topic = whole(fresh);
+        boolean needsOneSet =
+                call.isTyped("clusterName")
+                        ? Placement.promisesOneSet(topic)
+                        : Placement.needsOneSet(topic);
+        if (addresses.size() == 1 || !needsOneSet) {
             return addresses;
         }
         Map<String, String> open = new LinkedHashMap<>();
@@ -147,12 +153,15 @@ public record TopicUpdate(
                 .toList();
     }
 
-    private TopicConfig edited(Invocation call, String address, TopicConfig old) {
+    private TopicConfig edited(Invocation call, TopicConfig old, boolean isNew) {
         TopicConfig wanted = edit.apply(old);
-        if (wanted.writeQueueNums() > Math.max(old.writeQueueNums(), wanted.readQueueNums())) {
-            call.warn(
-                    "%s: topic '%s' has only %d queues to read, so nobody consumes the others; raise readQueueNums too"
-                            .formatted(address, old.topicName(), wanted.readQueueNums()));
+        int read = wanted.readQueueNums();
+        int write = wanted.writeQueueNums();
+        boolean isWorse = isNew || read < old.readQueueNums() || write > old.writeQueueNums();
+        if (write > read && isWorse && !call.arguments().has("dropUnconsumed")) {
+            throw new CommandFailed(
+                    "topic '%s' would have %d queues to send to, but only %d to consume from, so nobody would read the others; nothing was changed. Give it as many read queues as write queues, or add --dropUnconsumed"
+                            .formatted(old.topicName(), write, read));
         }
         return wanted.withAttributes(attributes);
     }

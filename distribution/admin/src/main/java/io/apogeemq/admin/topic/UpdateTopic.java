@@ -10,6 +10,7 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.AttributeChanges;
+import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -18,6 +19,7 @@ import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -36,8 +38,11 @@ public final class UpdateTopic {
                 .purpose("create a topic or change its settings")
                 .with(OptionTexts.brokerOrCluster())
                 .required("t", "topic", "name of the topic")
-                .value("r", "readQueueNums", "queues to consume from (new topic: 8)")
-                .value("w", "writeQueueNums", "queues to send to (new topic: 8)")
+                .value(
+                        "r",
+                        "readQueueNums",
+                        "queues to consume from (new topic: 8, or more with -w)")
+                .value("w", "writeQueueNums", "queues to send to (new topic: 8, or fewer with -r)")
                 .value("p", "perm", "2 write, 4 read, 6 both (new topic: 6)")
                 .value("o", "order", "true: fix the queues for ordered sends")
                 .value("u", "unit", "true: a unit topic")
@@ -46,7 +51,7 @@ public final class UpdateTopic {
                 .flag(
                         null,
                         "dropUnconsumed",
-                        "shorten the retention although unconsumed messages expire")
+                        "go on although unconsumed messages are hidden or expire")
                 .examples(
                         "-c DefaultCluster -t orders -r 16 -w 16",
                         "-c DefaultCluster -t orders -a +retention=48h",
@@ -77,6 +82,10 @@ public final class UpdateTopic {
                         || (first.order()
                                 && arguments.has("writeQueueNums")
                                 && !call.admin().topics().orderOf(topic).isEmpty());
+        if (!drops && !requests.isNew()) {
+            plan.forEach(
+                    (address, sent) -> LossChecks.ofUpdate(call.admin(), address, List.of(sent)));
+        }
         targets.retain(plan.keySet());
         targets.each(
                 address -> {
@@ -112,9 +121,19 @@ public final class UpdateTopic {
                         problem -> {
                             throw new UsageProblem(problem);
                         });
+        // This also reports an invalid value before a server is asked.
+        TopicConfig named =
+                edit(
+                        arguments,
+                        TopicConfig.of(
+                                topic, DEFAULT_QUEUES, DEFAULT_QUEUES, QueuePermission.READ_WRITE));
+        // A default gives producers no queue that consumers lack.
         TopicConfig fresh =
-                TopicConfig.of(topic, DEFAULT_QUEUES, DEFAULT_QUEUES, QueuePermission.READ_WRITE);
-        edit(arguments, fresh); // reports an invalid value before a server is asked
+                TopicConfig.of(
+                        topic,
+                        Math.max(DEFAULT_QUEUES, named.writeQueueNums()),
+                        Math.min(DEFAULT_QUEUES, named.readQueueNums()),
+                        QueuePermission.READ_WRITE);
         boolean maySpread =
                 Stream.of("readQueueNums", "writeQueueNums").anyMatch(arguments::has)
                         || Stream.of("perm", "order", "unit", "hasUnitSub", "attributes")

@@ -310,10 +310,9 @@ class NodeRestoreTest {
     void warnsOfSettingsThatDoNotFitAndOfASetWithoutANode() throws IOException {
         set("mappedFileSizeCommitLog=1m\nfileReservedTime=0\nreplicaSets=3");
 
-        String said = restore(0);
+        String said = restore(0, "--dropUnconsumed");
 
         assertHas(said, "set mappedFileSizeCommitLog=262144");
-        assertHas(said, "raise fileReservedTime");
         assertHas(said, "warning: no node has broker-d");
     }
 
@@ -332,6 +331,36 @@ class NodeRestoreTest {
 
         assertEquals(5, messages(store("broker-b")));
         assertFalse(said.contains("copy '"), said);
+    }
+
+    @Test
+    void refusesANodeThatKeepsMessagesForLessTimeThanTheOriginal() throws IOException {
+        set("fileReservedTime=48");
+
+        assertRefused("fileReservedTime=72");
+        assertRefused("--dropUnconsumed", "--dryRun");
+    }
+
+    @Test
+    void aBrokerRefusesARestoredStoreThatItWouldKeepForLessTime() {
+        Path store = directory.resolve("single");
+        String said =
+                mqstore(0, "restore", store.toString(), "--from=" + backups.resolve("broker-a"));
+        assertHas(said, "  fileReservedTime=72");
+
+        var refusal =
+                assertThrows(
+                        StoreException.class,
+                        () ->
+                                start(
+                                                "broker-a",
+                                                "storePathRootDir=" + store,
+                                                "fileReservedTime=48")
+                                        .close());
+
+        assertHas(refusal.getMessage(), "fileReservedTime=72");
+        start("broker-a", "storePathRootDir=" + store).close();
+        start("broker-a", "storePathRootDir=" + store, "fileReservedTime=48").close();
     }
 
     @Test
@@ -386,8 +415,9 @@ class NodeRestoreTest {
                 9, plan.goal(), plan.goal(), List.of(), plan.generations(), plan.nextController());
     }
 
-    private static StandaloneServer start(String set) {
+    private static StandaloneServer start(String set, String... more) {
         List<String> words = new ArrayList<>(SIZES);
+        words.addAll(List.of(more));
         words.addAll(
                 List.of(
                         "bindAddress=127.0.0.1",

@@ -55,7 +55,7 @@ public final class TopicChanges {
             Optional<TopicType> messageType,
             @Doc("Needed if there are several") String cluster,
             Attributes attributes,
-            @Doc("auto: one for a FIFO, lite or de-duplicating topic, else all") @Default("all")
+            @Doc("auto: one for a FIFO, lite or de-duplicating topic, else all") @Default("auto")
                     ReplicaSets replicaSets,
             @Doc("Go on although a broker is missing") boolean partial) {
         public Creation {

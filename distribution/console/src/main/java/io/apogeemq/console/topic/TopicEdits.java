@@ -1,6 +1,7 @@
 package io.apogeemq.console.topic;
 
 import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.TopicEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -33,8 +34,7 @@ public final class TopicEdits {
             Optional<Boolean> writable,
             Attributes attributes,
             @Doc("Go on although consumers lose sight of queues") boolean hideQueues,
-            @Doc("Go on although a shorter retention drops unconsumed messages")
-                    boolean dropUnconsumed,
+            @Doc("Go on although unconsumed messages are hidden or expire") boolean dropUnconsumed,
             @Doc("Go on although a broker is missing") boolean partial) {
 
         private TopicConfig applyTo(TopicConfig config) {
@@ -80,8 +80,25 @@ public final class TopicEdits {
         roster.recount(edit.partial());
         Lineup masters = roster.of(topic).masters();
         var present = masters.ask(it -> TopicEdit.present(admin, it.address(), topic));
-        if (!edit.hideQueues() && present.values().stream().anyMatch(edit::hidesQueuesOf)) {
+        if (!edit.hideQueues()
+                && !edit.dropUnconsumed()
+                && present.values().stream().anyMatch(edit::hidesQueuesOf)) {
             throw new HttpError(409, call.ui().t("topic.edit.hides"));
+        }
+        Optional<String> spread =
+                Placement.problemOfSpread(present.values(), it -> it.withAttributes(attributes));
+        if (spread.isPresent()) {
+            throw new HttpError(409, call.ui().t("topic.edit.spread", present.values().size()));
+        }
+        boolean mayLose =
+                edit.readQueueNums().isPresent()
+                        || edit.writeQueueNums().isPresent()
+                        || !attributes.isEmpty();
+        if (mayLose && !edit.dropUnconsumed()) {
+            for (BrokerNode master : masters.brokers()) {
+                TopicEdit.requireHarmless(
+                        admin, master.address(), topic, edit::applyTo, attributes);
+            }
         }
         return Changes.make(
                 call,

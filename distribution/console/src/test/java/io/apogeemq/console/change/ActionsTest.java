@@ -170,6 +170,16 @@ class ActionsTest {
     }
 
     @Test
+    void anEditGivesASpreadTopicNoPromiseOfOneReplicaSet() {
+        cluster.createTopic("everywhere", 1);
+
+        assertRefused(
+                409,
+                "2 replica sets",
+                api.post("/topics/everywhere/settings", "attributes=message.type%3DFIFO"));
+    }
+
+    @Test
     void anEditOfAnOrderedTopicAddsNoBrokerToItsOrder() {
         createOrdered("inTurn");
 

@@ -143,7 +143,7 @@ class S3ArchiveIT {
         awaitArchived(b.address());
         assertEquals(sent, dump(place));
 
-        group.admin("deleteTopic", "-c", "Cluster", "-t", TOPIC);
+        group.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", TOPIC);
         until(() -> status(b.address()).topics().stream().allMatch(it -> it.objects() == 0));
         // The hanging upload may have arrived after all. Its topic stays listed until it is
         // removed.
@@ -165,7 +165,7 @@ class S3ArchiveIT {
 
         group.awaitMaster(group.start("a", words("s3://missing/wrong")), 0);
         until(() -> run("doctor").out().contains("NoSuchBucket"));
-        group.admin("deleteTopic", "-c", "Cluster", "-t", TOPIC);
+        group.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", TOPIC);
         group.stop("a");
         System.setProperty("aws.secretAccessKey", "wrong");
         BrokerServer last = group.start("a", words(place));

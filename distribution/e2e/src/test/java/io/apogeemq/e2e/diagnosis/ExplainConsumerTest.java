@@ -444,7 +444,7 @@ class ExplainConsumerTest {
         patient.operate("updateSubGroup -c Cluster -g shrunk");
         patient.send("Shrunk", 8);
         patient.operate("resetOffsetByTime -g shrunk -t Shrunk -s 0");
-        patient.operate("updateTopic -c Cluster -t Shrunk -r 2 -w 2");
+        patient.operate("updateTopic -c Cluster -t Shrunk -r 2 -w 2 --dropUnconsumed");
         patient.consume("shrunk", "Shrunk", "*");
 
         Finding finding = patient.found("shrunk", Kind.UNREADABLE_QUEUES);

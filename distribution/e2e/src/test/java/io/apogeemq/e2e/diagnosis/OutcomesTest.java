@@ -77,7 +77,7 @@ class OutcomesTest {
         patient.createTopic("Orders", 1);
         patient.createTopic("Old", 1);
         patient.send("Old", 1);
-        patient.operate("deleteTopic -c Cluster -t Old");
+        patient.operate("deleteTopic --dropUnconsumed -c Cluster -t Old");
         for (int i = 0; i < 20; i++) {
             assertThrows(MqException.class, () -> patient.send("Orders", "x".repeat(3000)));
             assertThrows(MqException.class, () -> patient.send("Old", 1));

@@ -128,7 +128,7 @@ final class Company implements AutoCloseable {
                 "updateSubGroup -g " + name,
                 "createUser --passwordFile teams.secret -u " + name,
                 "consumerProgress",
-                "deleteTopic -t " + name,
+                "deleteTopic --dropUnconsumed -t " + name,
                 "deleteSubGroup -c DefaultCluster -g " + name,
                 "deleteUser -c DefaultCluster -u " + name);
     }

@@ -161,6 +161,7 @@ class MovingToNodesIT {
     }
 
     private void startNodes() throws IOException {
+        nodes.shell("for conf in cluster/*/node.conf; do echo fileReservedTime=72 >> $conf; done");
         List.of("127.0.0.3", "127.0.0.2", "127.0.0.1").forEach(nodes::start);
         nodes.shell(commands("4. Start the nodes"));
     }

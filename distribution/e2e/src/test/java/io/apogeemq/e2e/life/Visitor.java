@@ -101,7 +101,7 @@ final class Visitor {
                     () -> producer.send(Message.builder(name).body("of a deleted user").build()));
         }
         mqadmin("deleteSubGroup -c DefaultCluster -r true -g " + name);
-        mqadmin("deleteTopic -c DefaultCluster -t " + name);
+        mqadmin("deleteTopic --dropUnconsumed -c DefaultCluster -t " + name);
     }
 
     private void arrive() throws IOException {

@@ -445,7 +445,15 @@ class AgedStoreTest {
 
     private void assertOldFileIsDeleted(String folder, long border) {
         String address = group.member(folder).address();
-        group.admin("updateBrokerConfig", "-b", address, "-k", "fileReservedTime", "-v", "1");
+        group.admin(
+                "updateBrokerConfig",
+                "-b",
+                address,
+                "-k",
+                "fileReservedTime",
+                "-v",
+                "1",
+                "--dropUnconsumed");
         await().atMost(PATIENCE)
                 .until(
                         () -> {

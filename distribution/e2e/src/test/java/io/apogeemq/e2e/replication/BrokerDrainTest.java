@@ -4,10 +4,13 @@ import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -18,12 +21,14 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mqadmin brokerDrain}. */
 @Live
@@ -94,6 +99,47 @@ class BrokerDrainTest extends TwoBrokerFixture {
         cluster.awaitStatus(DRAIN, "no group has consumed the 3 messages of 'Audit'");
         cluster.awaitStatus(DRAIN + " --ignoreTopic Audit", "group 'Far' has not consumed 2");
         assertTrue(cluster.run(DRAIN + " --ignoreTopic Audit --ignoreGroup Far").contains("safe"));
+    }
+
+    @Test
+    void neitherADrainNorAMoveLeavesUnreadMessagesOfRemovedQueuesBehind() {
+        cluster.createTopic("a", "Audit", 2);
+        cluster.send("Audit", 1);
+        cluster.admin().cluster().contents(cluster.master("a")).commit("G", "Audit", 0, 1);
+        cluster.admin()
+                .topics()
+                .update(
+                        cluster.master("a"),
+                        TopicConfig.named("Audit").withQueueNums(1, 1),
+                        "",
+                        true);
+
+        cluster.assertRefused("topicMove -t Audit --to b", "removed queues");
+        cluster.runUntil("Step 4", DRAIN);
+        cluster.awaitStatus(DRAIN, "removed queues");
+        assertTrue(cluster.run(DRAIN + " --ignoreTopic Audit").contains("safe"));
+    }
+
+    @Test
+    void waitsUntilTheOperatorVouchesForABroadcastingGroup(@TempDir Path offsets) {
+        var consumer =
+                PushConsumer.builder()
+                        .nameServers(cluster.nameServers())
+                        .group("Caches")
+                        .subscribe("Orders")
+                        .messageModel(MessageModel.BROADCASTING)
+                        .offsetDirectory(offsets)
+                        .listener(message -> ConsumeResult.SUCCESS)
+                        .build();
+        try (consumer) {
+            Deadline.await(() -> consumer.progress().size() == 2, () -> "it has no queues");
+            cluster.send("Orders", 1);
+            cluster.consume("G", "Orders");
+            cluster.runUntil("Step 4", DRAIN);
+
+            cluster.awaitStatus(DRAIN, "--ignoreGroup Caches");
+            assertTrue(cluster.run(DRAIN + " --ignoreGroup Caches").contains("safe"));
+        }
     }
 
     @Test

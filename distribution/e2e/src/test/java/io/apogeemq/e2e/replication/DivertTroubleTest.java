@@ -172,7 +172,9 @@ class DivertTroubleTest {
         admin.topics()
                 .update(
                         broker.address(),
-                        TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE));
+                        TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE),
+                        "",
+                        true);
         soon().until(() -> admin.topics().findRoute(topic).isPresent());
     }
 

@@ -71,7 +71,7 @@ class ExternalAddressTest {
 
         assertTrue(mqadmin("consumerProgress", "-g", "C").contains("Orders"));
         mqadmin("topicStatus", "-t", "Orders");
-        mqadmin("deleteTopic", "-c", "Cluster", "-t", "Orders");
+        mqadmin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", "Orders");
     }
 
     @Test

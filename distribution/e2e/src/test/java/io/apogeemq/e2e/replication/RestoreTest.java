@@ -82,7 +82,7 @@ class RestoreTest {
         List<String> unread = traffic.send(10, 50);
         createTopic("Later", 3);
         String beforeDeletion = now();
-        group.admin("deleteTopic", "-c", "Cluster", "-t", "Orders");
+        group.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", "Orders");
         try (Producer producer = traffic.producer()) {
             producer.send(Message.builder("Later").body("later").build());
         }
@@ -190,7 +190,7 @@ class RestoreTest {
         lead("a");
         List<String> sent = traffic.send(0, 10);
         String then = now();
-        group.admin("deleteTopic", "-c", "Cluster", "-t", "Orders");
+        group.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", "Orders");
         backUp();
         group.stop("a");
 

@@ -205,8 +205,8 @@ class SalvagedMessagesTest extends TwoHistories {
                         producer.send(message("Again", "of its predecessor").build());
                     }
                 });
-        east.admin("deleteTopic", "-c", "Cluster", "-t", "Gone");
-        east.admin("deleteTopic", "-c", "Cluster", "-t", "Again");
+        east.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", "Gone");
+        east.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", "Again");
         create("Again");
 
         String report = salvage(east);

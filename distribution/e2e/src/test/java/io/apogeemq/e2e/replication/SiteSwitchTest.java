@@ -279,7 +279,7 @@ class SiteSwitchTest extends TwoSites {
                 "by force", failure(east, "archiveRemove", "-b", old.address(), "-f", folder));
         new Traffic(east.nameServers()).send(600, 1);
         until(() -> archive(old).problems().toString().contains("nothing is archived"));
-        east.admin("deleteTopic", "-c", "Cluster", "-t", "Orders");
+        east.admin("deleteTopic", "--dropUnconsumed", "-c", "Cluster", "-t", "Orders");
         assertContains("standbyRejoin", run(east, "doctor").out());
         assertEquals(kept, archived());
 

@@ -140,6 +140,7 @@ class WindowsIT {
                 wine.script(
                         "mqadmin",
                         "deleteTopic",
+                        "--dropUnconsumed",
                         "-n",
                         nameServer,
                         "-c",
