@@ -747,7 +747,7 @@ class DoctorTest {
 
     @Test
     void namesATimedMessageThatCouldNotWait() {
-        servers.startMaster("m", "startDeliverTime=LENIENT");
+        servers.start("m", "startDeliverTime=LENIENT");
         patient.createTopic("Orders", 1);
         try (var producer =
                 Producer.builder().connections(patient.admin().connections()).group("P").build()) {

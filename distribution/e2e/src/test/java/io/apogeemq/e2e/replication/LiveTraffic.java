@@ -62,7 +62,7 @@ final class LiveTraffic implements AutoCloseable {
             delay.accept(message);
         }
         try {
-            producer.send(message.build());
+            Traffic.store(producer, message.build());
             acknowledged.add(body);
         } catch (ClientException e) {
             failures.add(e.toString()); // there is no master now, and the message may be missing

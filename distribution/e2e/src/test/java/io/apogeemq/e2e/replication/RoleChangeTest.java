@@ -121,7 +121,7 @@ class RoleChangeTest {
                         2,
                         "flushDiskType=SYNC_FLUSH",
                         "maxMessageSize=90000",
-                        "timerMaxDelaySec=3d");
+                        "timerMaxDelaySec=40d");
 
         CommandLineRun refused = migrate("--timeout", "5");
 

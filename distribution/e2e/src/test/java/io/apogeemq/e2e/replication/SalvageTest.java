@@ -403,7 +403,7 @@ class SalvageTest extends TwoHistories {
 
     private void sendOne(Message message) {
         try (Producer producer = new Traffic(east.nameServers()).producer()) {
-            producer.send(message);
+            Traffic.store(producer, message);
         }
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.e2e.replication;
 
 import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendNotConfirmedException;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.Deadline;
@@ -27,16 +28,25 @@ final class Traffic {
                 .build();
     }
 
-    /** Sends messages one by one; each is acknowledged. Returns their bodies. */
+    /** Sends messages one by one; the master stores each. Returns their bodies. */
     List<String> send(int first, int count) {
         List<String> bodies = new ArrayList<>();
         try (Producer producer = producer()) {
             for (int i = first; i < first + count; i++) {
-                producer.send(message(i));
+                store(producer, message(i));
                 bodies.add(body(i));
             }
         }
         return bodies;
+    }
+
+    /** Many tests fill the log of a synchronous master while its slave is away. */
+    static void store(Producer producer, Message message) {
+        try {
+            producer.send(message);
+        } catch (SendNotConfirmedException e) {
+            // The master has it, which is all that the caller needs.
+        }
     }
 
     static Message message(int number) {

@@ -55,7 +55,7 @@ abstract class TwoSites {
     private void fillFirstFile(BrokerServer a) {
         try (Producer producer = new Traffic(east.nameServers()).producer()) {
             while (status(a).logEnd() < BrokerGroup.LOG_FILE_BYTES) {
-                producer.send(Message.builder("Large").body(noise()).build());
+                Traffic.store(producer, Message.builder("Large").body(noise()).build());
             }
         }
     }
