@@ -172,7 +172,7 @@ public final class BrokerConfigKeys {
                     .range(0, 86_400_000)
                     .reloadable()
                     .means(
-                            "if the members of a group have different subscriptions: how long a retry waits for a member with its topic. If it is set, an ordered or lite pull queue also waits that long, and not 20 s, for the member that wants its next message")
+                            "if the members of a group have different subscriptions: how long a retry waits for a member with its topic. If it is set, an ordered or lite pull queue waits only that long for the member that wants its next message, and not until retention is near")
                     .build();
     public static final ConfigKey FLUSH_CONSUMER_OFFSET_INTERVAL =
             ConfigKey.duration("flushConsumerOffsetInterval", TimeUnit.MILLISECONDS)

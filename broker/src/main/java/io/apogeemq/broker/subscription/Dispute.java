@@ -44,6 +44,7 @@ final class Dispute {
     private volatile Map<Connection, Interest> readers = Map.of();
     private volatile Set<Interest> interests = Set.of();
     private volatile Set<Interest> lastDifferent = Set.of();
+    private volatile Map<Interest, Long> departed = Map.of();
     private volatile long lastOpenNanos;
     private volatile boolean keepsOrder;
 
@@ -64,6 +65,16 @@ final class Dispute {
 
     Set<Interest> connected() {
         return Set.copyOf(readers.values());
+    }
+
+    /** What members wanted who have left while the group differed, with the time of day when they left. Their backlog is set aside. */
+    Map<Interest, Long> departed() {
+        return departed;
+    }
+
+    /** Keeps the dispute while the group reads messages from before a departure. */
+    void noteBacklog(long now) {
+        lastOpenNanos = now;
     }
 
     Interest interestOrNull(Connection reader) {
@@ -129,7 +140,8 @@ final class Dispute {
             ConsumerGroup members,
             Map<Connection, Interest> announced,
             boolean mayRemember,
-            long now) {
+            long now,
+            long nowMillis) {
         unannounced
                 .entrySet()
                 .removeIf(
@@ -150,6 +162,12 @@ final class Dispute {
         expectedUntil.keySet().removeAll(all);
         expectedUntil.values().removeIf(until -> now - until > 0);
         all.addAll(expectedUntil.keySet());
+        Map<Interest, Long> gone = new HashMap<>(departed);
+        if (mayRemember && isOpen() && !isOfRetries()) {
+            interests.forEach(it -> gone.put(it, nowMillis));
+        }
+        gone.keySet().removeAll(all);
+        departed = gone;
         if (all.size() > 1) {
             lastOpenNanos = now;
             lastDifferent = isOfRetries() && mayRemember ? withFormerTopics(all) : all;
@@ -179,6 +197,7 @@ final class Dispute {
     synchronized long bytes() {
         return 1024
                 + lastDifferent.stream().mapToLong(Interest::bytes).sum()
+                + departed.keySet().stream().mapToLong(Interest::bytes).sum()
                 + unannounced.values().stream().mapToLong(it -> it.interest.bytes()).sum();
     }
 }

@@ -128,7 +128,11 @@ final class Disputes {
                     for (Dispute dispute : byTopic.values()) {
                         long bytes = dispute.bytes();
                         dispute.update(
-                                members, announced(members, dispute.topic), mayRemember, now);
+                                members,
+                                announced(members, dispute.topic),
+                                mayRemember,
+                                now,
+                                clock.millis());
                         rememberedBytes.addAndGet(dispute.bytes() - bytes);
                     }
                     byTopic.values()

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.subscription;
 
-import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.redelivery.SourceRecord;
@@ -8,15 +7,12 @@ import io.apogeemq.broker.subscription.AsideTable.Page;
 import io.apogeemq.broker.subscription.Stretches.Stretch;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.common.topic.Retention;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.protocol.inspect.SetAside;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
-import io.apogeemq.store.retention.LogHolds;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -241,22 +237,12 @@ final class Settler {
                 return false;
             }
             String topic = pile.storedTopic();
-            Duration retention =
-                    core.topics()
-                            .configs()
-                            .find(topic)
-                            .flatMap(Retention::of)
-                            .orElseGet(
-                                    () ->
-                                            RetentionKeys.read(core.host().live().values())
-                                                    .fileReservedTime());
-            LogHolds holds = store.retention().holds();
             mayBeDue =
                     offset < store.minOffset(topic, pile.queueId())
-                            || store.ageMillis(topic, pile.queueId(), offset)
-                                    > retention.toMillis() / 10 * 9
-                            || store.physicalOffset(topic, pile.queueId(), offset)
-                                    < Math.max(holds.dueBelow(), holds.wantedBelow());
+                            || waitTimes.isDue(
+                                    topic,
+                                    store.ageMillis(topic, pile.queueId(), offset),
+                                    store.physicalOffset(topic, pile.queueId(), offset));
             return mayBeDue;
         }
 

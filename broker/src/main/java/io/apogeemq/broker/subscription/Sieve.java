@@ -11,8 +11,11 @@ import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -36,6 +39,7 @@ public final class Sieve implements AutoCloseable {
     private final Dispute dispute;
     private final Interest own;
     private final List<Interest> others;
+    private final Map<Interest, Long> departed;
     private final Pile.Kind kind;
     private long doneBelow;
     private CompletableFuture<Void> turn; // null unless it has the turn
@@ -46,6 +50,7 @@ public final class Sieve implements AutoCloseable {
         this.dispute = dispute;
         this.own = own;
         this.others = dispute.interests().stream().filter(it -> !it.equals(own)).toList();
+        this.departed = dispute.departed();
         this.kind = kind;
     }
 
@@ -71,10 +76,10 @@ public final class Sieve implements AutoCloseable {
             return EntryFilter.ALL;
         }
         String topic = dispute.topic;
-        if (others.isEmpty()) {
+        if (others.isEmpty() && departed.isEmpty()) {
             return own.filter(topic);
         }
-        List<Interest> all = all();
+        List<Interest> all = Stream.concat(all().stream(), departed.keySet().stream()).toList();
         EntryFilter byTag = code -> all.stream().anyMatch(it -> it.filter(topic).accepts(code));
         return all.stream().anyMatch(it -> it.filter(topic).readsProperties())
                 ? byTag.and(
@@ -89,7 +94,7 @@ public final class Sieve implements AutoCloseable {
 
     /** As {@link WholeQueues#readPastLoss}, for a request with the {@link #filter}. */
     public QueueRead read(ReadRequest request, boolean mayBlock) {
-        if (others.isEmpty() && !hasRetries(request)) {
+        if (others.isEmpty() && departed.isEmpty() && !hasRetries(request)) {
             return parts.queues.readPastLoss(request, mayBlock);
         }
         return awaitedTurn != null
@@ -192,6 +197,7 @@ public final class Sieve implements AutoCloseable {
         /** False if the queue waits at this message. */
         private boolean takes(Message message) {
             String origin = pile.originOf(message.record);
+            boolean isOfDeparted = isOfDeparted(origin, message.record);
             if (own.wants(origin, message.record)
                     || (dispute.isOfRetries() && takesUnwanted(origin, message))) {
                 given.add(message);
@@ -200,7 +206,7 @@ public final class Sieve implements AutoCloseable {
             List<Interest> wanting =
                     others.stream().filter(it -> it.wants(origin, message.record)).toList();
             // A member has had such a message before, and may be restarting.
-            boolean wasWanted = hasRetries(request) || line.isLeased();
+            boolean wasWanted = hasRetries(request) || line.isLeased() || isOfDeparted;
             if ((wanting.isEmpty() && !wasWanted)
                     || message.offset < doneBelow
                     || parts.notes.mayPass(pile, message.offset)) {
@@ -211,6 +217,18 @@ public final class Sieve implements AutoCloseable {
             }
             toNote.add(message.offset);
             return true;
+        }
+
+        /** Whether the message was stored for a member that has left since. */
+        private boolean isOfDeparted(String origin, SourceRecord message) {
+            boolean isWanted = false;
+            for (Map.Entry<Interest, Long> it : departed.entrySet()) {
+                if (message.storeTimestamp() <= it.getValue()) {
+                    dispute.noteBacklog(parts.clock.nanoTime());
+                    isWanted |= it.getKey().wants(origin, message);
+                }
+            }
+            return isWanted;
         }
 
         private boolean takesUnwanted(String origin, Message retry) {
@@ -229,13 +247,17 @@ public final class Sieve implements AutoCloseable {
 
         /** The wait begins when the reader has got the messages before this one. */
         private boolean hasWaited(Message message, List<Interest> wanting) {
+            WaitTimes times = parts.waitTimes;
+            Optional<Duration> longest = times.ofQueue(dispute.group);
+            if (longest.isEmpty()) {
+                return times.isDue(
+                        request.topic(),
+                        times.ageMillis(message.record),
+                        message.record.physicalOffset());
+            }
             return given.isEmpty()
                     ? dispute.waits.isOver(
-                            line,
-                            message.offset,
-                            wanting,
-                            parts.clock.nanoTime(),
-                            parts.waitTimes.ofQueue(dispute.group))
+                            line, message.offset, wanting, parts.clock.nanoTime(), longest.get())
                     : dispute.waits.wasInVain(line);
         }
 

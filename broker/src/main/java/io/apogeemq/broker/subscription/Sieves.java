@@ -40,7 +40,8 @@ public final class Sieves {
     /** Whether it matters which member a pull comes from. */
     public boolean isDisputed(PullMessageRequestHeader pull) {
         Dispute dispute = disputes.findOrNull(pull.consumerGroup(), pull.topic());
-        return dispute != null && (dispute.isOpen() || dispute.isOfRetries());
+        return dispute != null
+                && (dispute.isOpen() || dispute.isOfRetries() || !dispute.departed().isEmpty());
     }
 
     /** Call when a pull arrives. */

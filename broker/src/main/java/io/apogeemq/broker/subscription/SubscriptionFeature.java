@@ -45,7 +45,7 @@ public final class SubscriptionFeature {
         journal = core.state().journal();
         aside = ASIDE.in(host, () -> journal.open(new AsideTable()));
         recorded = DISPUTES.in(host, () -> journal.open(new DisputeTable(groups.filters())));
-        waitTimes = new WaitTimes(host.live(), groups.configs());
+        waitTimes = new WaitTimes(core);
         disputes = new Disputes(groups.consumers(), groups.filters(), waitTimes, host.clock());
         var parts =
                 new Sieve.Parts(

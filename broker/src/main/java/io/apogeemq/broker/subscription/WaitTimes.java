@@ -2,9 +2,13 @@ package io.apogeemq.broker.subscription;
 
 import static io.apogeemq.broker.config.BrokerConfigKeys.SUBSCRIPTION_WAIT_TIME;
 
-import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.group.GroupAttributes;
+import io.apogeemq.common.topic.Retention;
+import io.apogeemq.store.retention.LogHolds;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,19 +17,39 @@ import java.util.Optional;
  *
  * <p>Threads: safe for any thread.
  */
-record WaitTimes(LiveConfig live, GroupConfigs groups) {
-
-    /** Short, because a tool that joins a group stops its queues for so long. */
-    private static final Duration USUAL_OF_QUEUE = Duration.ofSeconds(20);
-
-    /** All messages behind the first wait too. */
-    Duration ofQueue(String group) {
-        return Optional.ofNullable(groups.findOrNull(group))
+record WaitTimes(Core core) {
+    /** The limit that the user has set. Without one, a queue waits until its message {@link #isDue}. */
+    Optional<Duration> ofQueue(String group) {
+        return Optional.ofNullable(core.groups().configs().findOrNull(group))
                 .flatMap(it -> GroupAttributes.SUBSCRIPTION_WAIT.in(it.attributes()))
-                .orElse(live.values().isSet(SUBSCRIPTION_WAIT_TIME) ? ofRetry() : USUAL_OF_QUEUE);
+                .or(
+                        () ->
+                                Optional.of(ofRetry())
+                                        .filter(any -> settings().isSet(SUBSCRIPTION_WAIT_TIME)));
     }
 
     Duration ofRetry() {
-        return live.values().duration(SUBSCRIPTION_WAIT_TIME);
+        return settings().duration(SUBSCRIPTION_WAIT_TIME);
+    }
+
+    long ageMillis(SourceRecord message) {
+        return message.ageMillis(core.host().store());
+    }
+
+    /** Whether retention is about to take a message. */
+    boolean isDue(String topic, long ageMillis, long physicalOffset) {
+        Duration retention =
+                core.topics()
+                        .configs()
+                        .find(topic)
+                        .flatMap(Retention::of)
+                        .orElseGet(() -> RetentionKeys.read(settings()).fileReservedTime());
+        LogHolds holds = core.host().store().retention().holds();
+        return ageMillis > retention.toMillis() / 10 * 9
+                || physicalOffset < Math.max(holds.dueBelow(), holds.wantedBelow());
+    }
+
+    private ConfigValues settings() {
+        return core.host().live().values();
     }
 }

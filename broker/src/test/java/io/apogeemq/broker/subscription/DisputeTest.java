@@ -21,10 +21,10 @@ class DisputeTest {
         var dispute = new Dispute("billing", "orders", 0);
         dispute.expect(List.of(refunds), false, 0);
 
-        dispute.update(ConsumerGroup.EMPTY, Map.of(), true, Duration.ofSeconds(61).toNanos());
+        dispute.update(ConsumerGroup.EMPTY, Map.of(), true, Duration.ofSeconds(61).toNanos(), 0);
         assertEquals(Set.of(refunds), dispute.interests());
 
-        dispute.update(ConsumerGroup.EMPTY, Map.of(), true, Duration.ofSeconds(71).toNanos());
+        dispute.update(ConsumerGroup.EMPTY, Map.of(), true, Duration.ofSeconds(71).toNanos(), 0);
         assertEquals(Set.of(), dispute.interests());
     }
 }

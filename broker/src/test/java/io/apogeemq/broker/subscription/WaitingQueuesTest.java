@@ -55,6 +55,43 @@ class WaitingQueuesTest extends MembersFixture {
         awaitThat(() -> deadLetters().equals(List.of("refunded-1", "refunded-3")));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "LITE_PULL", "ORDERLY_POP", "POP_BY_KEY"})
+    void withoutASettingOnlyWhatRetentionIsAboutToTakeBecomesADeadLetter(Way way) {
+        broker.createTopic(TOPIC, 1, 6, "+retention=10h");
+        payments = join(way, "paid");
+        canary = join(way, "*");
+        payments.consume();
+        send("refunded-1", "paid-2");
+        assertEquals(List.of(), payments.consume());
+
+        broker.skip(Duration.ofMinutes(570));
+        send("refunded-3", "paid-4");
+
+        assertGets(payments::consume, "paid-2");
+        awaitThat(() -> deadLetters().equals(List.of("refunded-1")));
+        payments.leave();
+        assertGets(canary::consume, "refunded-3", "paid-4");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "LITE_PULL", "ORDERLY_POP", "POP_BY_KEY", "PUSH", "POP"})
+    void theBacklogOfAMemberThatHasLeftIsKeptForItsReturn(Way way) {
+        payments = join(way, "paid");
+        canary = join(way, "*");
+        payments.consume();
+        send("refunded-1", "paid-2");
+
+        canary.leave();
+        broker.skip(Duration.ofSeconds(1));
+        send("refunded-3");
+
+        assertGets(payments::consume, "paid-2");
+        assertEquals(
+                List.of("set-aside", "in-topic", "in-topic"),
+                broker.pull(TOPIC, 0, 0).messages().stream().map(this::stateOf).toList());
+    }
+
     @Test
     void theFirstMemberToReturnAfterARestartDoesNotSettleTheGroup() {
         passRefunds(Way.ORDERLY);

@@ -31,7 +31,7 @@ public final class GroupAttributes {
             new Attribute<>(
                     "subscription.wait",
                     Values.duration(1),
-                    "How long an ordered or lite pull queue waits for the member that wants its next message, if members filter differently.");
+                    "How long an ordered or lite pull queue waits for the member that wants its next message, if members filter differently. Without it, the queue waits until retention is near.");
     public static final Attribute<String> BIND_TOPIC =
             new Attribute<>(
                     LiteAttributes.BIND_TOPIC,

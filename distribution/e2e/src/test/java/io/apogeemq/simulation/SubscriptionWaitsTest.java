@@ -36,7 +36,7 @@ class SubscriptionWaitsTest {
     private BrokerHost master;
 
     @ParameterizedTest
-    @CsvSource({"'', '', 20", "600000, '', 600", "5000, '', 5", "'', 2m, 120", "600000, 30s, 30"})
+    @CsvSource({"600000, '', 600", "5000, '', 5", "'', 2m, 120", "600000, 30s, 30"})
     void aQueueWaitsOnce(String setting, String attribute, int seconds) {
         play(
                 () -> {
@@ -60,6 +60,21 @@ class SubscriptionWaitsTest {
 
                     send("open", "open", "paid");
                     assertEquals(0.0, payments.secondsUntilMessage(canary));
+                });
+    }
+
+    @Test
+    void withoutASettingAQueueWaitsUntilTheMembersAgree() {
+        play(
+                () -> {
+                    var payments = new Member(subscription(Producers.TOPIC, "paid"));
+                    var canary = new Member(subscription(Producers.TOPIC, "*"));
+                    send("open", "paid");
+
+                    assertEquals(900, payments.secondsUntilMessage(canary), 2);
+
+                    payments.leave();
+                    assertEquals(0.0, canary.secondsUntilMessage());
                 });
     }
 

@@ -73,16 +73,12 @@ class RollingDeploymentIT {
         master = pair.awaitWhole();
         gatewayPort = master.equals(pair.first()) ? second : first;
         Instance.GROUPS.forEach(group -> createTopic(GroupName.retryTopic(group), 1));
-        // A killed instance counts for 40 s, and all messages must arrive without a redrive.
+        // All messages must arrive without a redrive, with the default settings.
         Instance.GROUPS.forEach(
                 group ->
                         pair.admin()
                                 .groups()
-                                .update(
-                                        master.address(),
-                                        SubscriptionGroupConfig.named(group).toBuilder()
-                                                .attributes(Map.of("+subscription.wait", "10m"))
-                                                .build()));
+                                .update(master.address(), SubscriptionGroupConfig.named(group)));
         createTopic(Instance.TOPIC, 4);
         producer = Producer.builder().nameServers(pair.nameServers()).group("shop").build();
     }
