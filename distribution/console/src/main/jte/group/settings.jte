@@ -44,6 +44,7 @@
       @template.ui.notice(tone = "warn", content = @`${ui.t("group.delete.online")}`)
     @endif
     <label><input type="checkbox" name="keepOffsets" value="true"> ${ui.t("group.delete.keepOffsets")}</label>
+    <label><input type="checkbox" name="dropUnconsumed" value="true"> ${ui.t("group.delete.dropUnconsumed")}</label>
     @template.change.partial(ui = ui, problems = view.problems())
   `)
 `)

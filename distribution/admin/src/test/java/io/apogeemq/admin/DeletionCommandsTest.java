@@ -1,6 +1,5 @@
 package io.apogeemq.admin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands deleteTopic and deleteSubGroup. */
 @Live
@@ -39,17 +40,51 @@ class DeletionCommandsTest {
     }
 
     @Test
-    void deletingAGroupSaysThatItsOffsetsStay(@TempDir Path home) {
+    void aGroupLosesItsOffsetsButUnreadMessagesNeedAnOption(@TempDir Path home) {
         try (var cluster = new TwoBrokers(home)) {
-            cluster.done("updateSubGroup -c DefaultCluster -g billing");
-            assertTrue(
-                    cluster.run("deleteSubGroup -c DefaultCluster -g billing")
-                            .err()
-                            .contains("-r true"));
+            String delete = "deleteSubGroup -c DefaultCluster -g billing";
+            String create = "updateSubGroup -c DefaultCluster -g billing";
+            String reset = "resetOffsetByTime -g billing -t orders -s now";
+            String progress = "consumerProgress -g billing";
+            cluster.done("updateTopic -c DefaultCluster -t orders -r 1 -w 1");
+            cluster.done(create);
+            cluster.run(reset).assertSucceeded();
+            cluster.done("sendMessage -t orders -b broker-b -i 0 -p unread");
 
+            cluster.assertFails(1, "--dropUnconsumed", delete);
+            cluster.assertFails(1, "1 unread message", delete + " -r true");
+            cluster.assertPrints("broker-a", "getConsumerConfig -g billing");
+
+            cluster.run(delete + " -r false").assertSucceeded();
+            cluster.done(create);
+            cluster.assertPrints("Diff Total: 1", progress);
+
+            cluster.done(delete + " --dropUnconsumed");
+            cluster.done(create);
+            assertFalse(cluster.run(progress).out().contains("orders"));
+
+            cluster.run(reset).assertSucceeded();
+            cluster.done(delete);
+            cluster.done(create);
+            assertFalse(cluster.run(progress).out().contains("orders"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%RETRY%billing", "%DLQ%billing"})
+    void retriesAndDeadLettersAreUnreadToo(String topic, @TempDir Path home) {
+        try (var cluster = new TwoBrokers(home)) {
+            String delete = "deleteSubGroup -c DefaultCluster -g billing";
             cluster.done("updateSubGroup -c DefaultCluster -g billing");
-            assertEquals(
-                    "", cluster.run("deleteSubGroup -c DefaultCluster -g billing -r true").err());
+            cluster.done("updateTopic -c DefaultCluster -r 1 -w 1 -t " + topic);
+            cluster.done("sendMessage -b broker-b -i 0 -p failed -t " + topic);
+
+            cluster.assertFails(1, "--dropUnconsumed", delete);
+            cluster.run(delete + " -r false").assertSucceeded();
+            cluster.assertPrints(topic, "topicList");
+
+            cluster.run(delete + " --dropUnconsumed").assertSucceeded();
+            assertFalse(cluster.done("topicList").contains(topic));
         }
     }
 }

@@ -90,7 +90,9 @@ class FlowCommandsTest {
         assertDone(CommandLineRun.of("updateSubGroup", "-b", broker, "-g", "direct"));
         assertDone(CommandLineRun.of("pauseGroup", "-b", broker, "-g", "direct", "-t", "Direct"));
         assertDone(CommandLineRun.of("resumeGroup", "-b", broker, "-g", "direct", "-t", "Direct"));
-        assertDone(CommandLineRun.of("deleteSubGroup", "-b", broker, "-g", "direct", "-r", "true"));
+        assertDone(
+                CommandLineRun.of(
+                        "deleteSubGroup", "-b", broker, "-g", "direct", "--dropUnconsumed"));
 
         var ordered = CommandLineRun.of("updateTopic", "-b", broker, "-t", "Fifo", "-o", "true");
         assertEquals(2, ordered.exitCode());

@@ -366,7 +366,8 @@ class BroadcastTest {
             one.expect(name, "both"); // from the group's own offset
             other.expect(name);
 
-            cluster.servers.admin("deleteSubGroup", "-c", "Cluster", "-g", name);
+            cluster.servers.admin(
+                    "deleteSubGroup", "-c", "Cluster", "-g", name, "--dropUnconsumed");
             assertEquals(List.of(), kept(name));
         }
     }

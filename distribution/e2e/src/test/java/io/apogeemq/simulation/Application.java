@@ -194,7 +194,7 @@ final class Application {
         all.forEach(
                 it ->
                         fleet.insist(
-                                "deleteSubGroup -c %s -g %s -r true"
+                                "deleteSubGroup -c %s -g %s --dropUnconsumed"
                                         .formatted(BrokerHost.CLUSTER, it.group())));
     }
 

@@ -223,7 +223,8 @@ final class OperationScripts {
             trial.send();
         }
         trial.consumeAll();
-        cluster.succeed("deleteSubGroup -r true -c " + BrokerHost.CLUSTER + " -g " + group);
+        cluster.succeed(
+                "deleteSubGroup --dropUnconsumed -c " + BrokerHost.CLUSTER + " -g " + group);
         trial.createGroup();
         member.processed.clear();
     }

@@ -1,17 +1,19 @@
 package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.GroupDeletion;
 import io.apogeemq.admin.operation.GroupEdit;
 import org.apache.commons.cli.Option;
 
 /**
- * Deletes a consumer group with its retry and dead-letter topics. Deleting a missing group
+ * Deletes a consumer group with its offsets, and its retry and dead-letter topics. Deleting a missing group
  * succeeds.
  *
  * <p>Threads: confined to the main thread.
@@ -31,20 +33,30 @@ public final class DeleteSubGroup {
                                 .longOpt("removeOffset")
                                 .hasArg()
                                 .optionalArg(true)
-                                .desc("true: also delete its offsets (default: false)")
+                                .desc(
+                                        "false: keep its offsets and unread messages for a new group of this name (default: true)")
                                 .get())
-                .examples("-c DefaultCluster -g billing -r true")
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "go on although it has unread messages, retries or open dead letters")
+                .examples(
+                        "-c DefaultCluster -g billing",
+                        "-c DefaultCluster -g billing --dropUnconsumed")
                 .runs(DeleteSubGroup::run);
     }
 
     private static void run(Invocation call) {
         String group = call.arguments().require("groupName");
-        boolean removesOffsets = call.arguments().booleanOr("removeOffset", false);
+        boolean removesOffsets = call.arguments().booleanOr("removeOffset", true);
         String clusterName = call.arguments().text("clusterName").orElse("");
         String suffix = clusterName.isEmpty() ? "" : " in cluster [" + clusterName + "]";
         var deletion = new GroupDeletion(call.admin(), group, removesOffsets);
         Targets targets = Targets.of(call);
         Existence before = Existence.on(targets, it -> GroupEdit.exists(call.admin(), it, group));
+        if (removesOffsets && !call.arguments().has("dropUnconsumed")) {
+            requireAllRead(deletion, targets, group);
+        }
         targets.each(
                 address -> {
                     String warning = deletion.onBroker(address);
@@ -64,11 +76,35 @@ public final class DeleteSubGroup {
             deletion.deleteRoutes(clusterName, call::warn);
         }
         targets.finish(call, json -> before.write(json.member("groupName", group)));
-        if (!removesOffsets && before != Existence.ABSENT) {
-            call.warn(
-                    "The offsets of group '%s' are kept, so a new group of that name goes on from them. Repeat the command with -r true to remove them."
-                            .formatted(group));
-        }
         before.warnIfAbsent(call, "group '" + group + "'; 'mqadmin groupList' lists the names");
+    }
+
+    private static void requireAllRead(GroupDeletion deletion, Targets targets, String group) {
+        long unread = 0;
+        for (String address : targets.addresses()) {
+            Asked<Long> here = Asked.of(address, () -> deletion.unreadOn(address));
+            unread +=
+                    here.answer()
+                            .orElseThrow(
+                                    () ->
+                                            refusal(
+                                                    "broker %s does not tell what group '%s' has yet to read (%s)"
+                                                            .formatted(
+                                                                    address,
+                                                                    group,
+                                                                    here.problem())));
+        }
+        if (unread > 0) {
+            throw refusal(
+                    "group '%s' has %d unread message%s, counting retries and open dead letters"
+                            .formatted(group, unread, unread == 1 ? "" : "s"));
+        }
+    }
+
+    private static CommandFailed refusal(String why) {
+        return new CommandFailed(
+                "nothing was deleted: "
+                        + why
+                        + "; add --dropUnconsumed to give its messages up, or -r false to keep them for a new group of this name");
     }
 }

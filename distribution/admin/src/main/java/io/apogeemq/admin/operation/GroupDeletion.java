@@ -1,15 +1,19 @@
 package io.apogeemq.admin.operation;
 
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import java.util.HashSet;
+import io.apogeemq.remoting.protocol.redrive.LetterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +26,7 @@ public final class GroupDeletion {
     private final String group;
     private final boolean removesOffsets;
     private final List<String> ownTopics;
-    private final Set<String> kept = new HashSet<>();
+    private final Set<String> kept = ConcurrentHashMap.newKeySet();
 
     public GroupDeletion(AdminClient admin, String group, boolean removesOffsets) {
         this.admin = admin;
@@ -31,13 +35,68 @@ public final class GroupDeletion {
         this.ownTopics = List.of(GroupName.retryTopic(group), GroupName.deadLetterTopic(group));
     }
 
+    /**
+     * What the group has yet to read on one broker, with its retries and open dead letters.
+     *
+     * @throws MqException if the broker does not tell
+     */
+    public long unreadOn(String address) {
+        return lagOn(address, "") + deadLettersOn(address);
+    }
+
+    private long lagOn(String address, String topicOrAll) {
+        return admin.backlog().onBroker(address, group, topicOrAll).stream()
+                .filter(it -> !it.isBroadcasting())
+                .map(TopicLag::lag)
+                .mapToLong(it -> it.behind() + it.unreadable() + it.waitingRetries().orElse(0))
+                .sum();
+    }
+
+    /** RocketMQ's broker keeps no states, so all of its dead letters count. */
+    private long deadLettersOn(String address) {
+        return admin.deadLetters()
+                .states(address, group)
+                .map(it -> it.count(LetterState.OPEN))
+                .orElseGet(() -> storedIn(address, GroupName.deadLetterTopic(group)));
+    }
+
+    private long storedIn(String address, String topic) {
+        BrokerContents broker = admin.cluster().contents(address);
+        return broker.topic(topic).isEmpty()
+                ? 0
+                : broker.queues(topic).values().stream()
+                        .mapToLong(it -> it.maxOffset() - it.minOffset())
+                        .sum();
+    }
+
+    /** Whoever keeps the offsets wants the unread messages too. A topic stays in doubt. */
+    private boolean keepsUnread(String address, String topic) {
+        return !removesOffsets
+                && Asked.of(
+                                        address,
+                                        () ->
+                                                TopicName.isRetry(topic)
+                                                        ? lagOn(address, topic)
+                                                        : deadLettersOn(address))
+                                .answer()
+                                .orElse(1L)
+                        > 0;
+    }
+
     /** Returns a warning, usually empty. */
     public String onBroker(String address) {
+        List<String> unread = ownTopics.stream().filter(it -> keepsUnread(address, it)).toList();
         admin.groups().delete(address, group, removesOffsets);
         String warning = "";
         for (String topic : ownTopics) {
             Optional<String> other = popperOf(address, topic);
-            if (other.isEmpty()) {
+            if (unread.contains(topic)) {
+                kept.add(topic);
+                warning =
+                        "the unread messages of "
+                                + String.join(" and ", unread)
+                                + " are kept for a new group of this name";
+            } else if (other.isEmpty()) {
                 deleteIfThere(address, topic);
             } else if (kept.add(topic)) {
                 warning =

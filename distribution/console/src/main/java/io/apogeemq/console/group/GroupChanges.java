@@ -1,5 +1,7 @@
 package io.apogeemq.console.group;
 
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.operation.Change;
 import io.apogeemq.admin.operation.GroupDeletion;
 import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.admin.operation.IfMissing;
@@ -79,6 +81,8 @@ public final class GroupChanges {
             String group,
             @Doc("The name again") @Required String confirm,
             @Doc("A new group of this name goes on where this one is") boolean keepOffsets,
+            @Doc("Go on although it has unread messages, retries or open dead letters")
+                    boolean dropUnconsumed,
             @Doc("Go on although a broker is missing") boolean partial) {}
 
     private final AdminClient admin;
@@ -195,11 +199,11 @@ public final class GroupChanges {
         var deletion = new GroupDeletion(admin, group, !wanted.keepOffsets());
         roster.recount(wanted.partial());
         Lineup masters = roster.all();
-        Outcome done =
-                Changes.make(
-                        call,
-                        masters.change(IfMissing.REFUSE.unless(wanted.partial())),
-                        deletion::onBroker);
+        Change change = masters.change(IfMissing.REFUSE.unless(wanted.partial()));
+        if (!wanted.keepOffsets() && !wanted.dropUnconsumed()) {
+            requireAllRead(call, deletion, change);
+        }
+        Outcome done = Changes.make(call, change, deletion::onBroker);
         directory.forget();
         List<String> warnings = new ArrayList<>(done.warnings());
         try {
@@ -208,5 +212,26 @@ public final class GroupChanges {
             warnings.add(e.getMessage());
         }
         return new Outcome(done.brokers(), done.problems(), warnings);
+    }
+
+    private static void requireAllRead(Call call, GroupDeletion deletion, Change change) {
+        long unread = 0;
+        for (String address : change.addresses()) {
+            Asked<Long> here = Asked.of(address, () -> deletion.unreadOn(address));
+            unread +=
+                    here.answer()
+                            .orElseThrow(
+                                    () ->
+                                            new HttpError(
+                                                    here.isDenied() ? 403 : 503,
+                                                    call.ui()
+                                                            .t(
+                                                                    "group.delete.unknown",
+                                                                    change.nameOf(address),
+                                                                    here.problem())));
+        }
+        if (unread > 0) {
+            throw new HttpError(409, call.ui().t("group.delete.unread", unread));
+        }
     }
 }

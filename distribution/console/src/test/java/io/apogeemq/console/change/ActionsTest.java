@@ -241,7 +241,12 @@ class ActionsTest {
 
         cluster.createTopic("%DLQ%lived", 1);
         assertRefused(400, "type", api.post("/groups/lived/delete", "confirm=livid"));
-        api.json("/groups/lived/delete", "confirm=lived");
+        try (Producer producer =
+                Producer.builder().connections(admin.connections()).group("senders").build()) {
+            producer.send(Message.of("%DLQ%lived", new byte[1]));
+        }
+        assertRefused(409, "dropUnconsumed", api.post("/groups/lived/delete", "confirm=lived"));
+        api.json("/groups/lived/delete", "confirm=lived&dropUnconsumed=true");
 
         assertTrue(group(0, "lived").isEmpty() && group(1, "lived").isEmpty());
         assertTrue(admin.topics().findRoute("%DLQ%lived").isEmpty());

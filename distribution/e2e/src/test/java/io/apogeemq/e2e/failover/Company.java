@@ -129,7 +129,7 @@ final class Company implements AutoCloseable {
                 "createUser --passwordFile teams.secret -u " + name,
                 "consumerProgress",
                 "deleteTopic --dropUnconsumed -t " + name,
-                "deleteSubGroup -c DefaultCluster -g " + name,
+                "deleteSubGroup -c DefaultCluster --dropUnconsumed -g " + name,
                 "deleteUser -c DefaultCluster -u " + name);
     }
 

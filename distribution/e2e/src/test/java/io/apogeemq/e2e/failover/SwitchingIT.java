@@ -279,7 +279,7 @@ class SwitchingIT {
         try (OsProcess client = OsProcess.start("ons", folder, Map.of(), command)) {
             assertEquals(0, client.awaitExit(Deadline.LONG), client::toString);
         }
-        run("untimed", "mqadmin deleteSubGroup -c Nodes -r true -g GID_timed");
+        run("untimed", "mqadmin deleteSubGroup -c Nodes --dropUnconsumed -g GID_timed");
     }
 
     @Test
@@ -288,7 +288,7 @@ class SwitchingIT {
         traffic.step("drain");
         run(
                 "retire",
-                "for cluster in DefaultCluster Nodes; do mqadmin deleteSubGroup -c $cluster -r true -g "
+                "for cluster in DefaultCluster Nodes; do mqadmin deleteSubGroup -c $cluster --dropUnconsumed -g "
                         + STOPPED
                         + "; done");
         run(

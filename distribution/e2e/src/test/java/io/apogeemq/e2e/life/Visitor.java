@@ -100,7 +100,7 @@ final class Visitor {
                     ClientException.class,
                     () -> producer.send(Message.builder(name).body("of a deleted user").build()));
         }
-        mqadmin("deleteSubGroup -c DefaultCluster -r true -g " + name);
+        mqadmin("deleteSubGroup -c DefaultCluster --dropUnconsumed -g " + name);
         mqadmin("deleteTopic --dropUnconsumed -c DefaultCluster -t " + name);
     }
 

@@ -70,7 +70,7 @@ class PopAdministrationTest {
         assertEquals(Set.of("P", "P_Orders"), cluster.admin().groups().names());
         assertTrue(admin("consumerProgress").contains("P_Orders"));
 
-        admin("deleteSubGroup -g P_Orders -r true -b " + group.address());
+        admin("deleteSubGroup -g P_Orders --dropUnconsumed -b " + group.address());
         assertEquals(ids(List.of(failed)), ids(group.pop()));
     }
 
