@@ -11,6 +11,7 @@ import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.history.Note;
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.FirstOffsets;
 import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.StateEntry;
@@ -30,8 +31,6 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.BroadcastStarts;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -198,16 +197,9 @@ public final class BroadcastFeature {
                         .orElse(0);
         for (int id = 0; id < queues; id++) {
             if (offsets.committed(group, topic, id) == ConsumerOffsets.NO_OFFSET) {
-                offsets.commit(group, topic, id, firstOffset(host.store(), topic, id, since));
+                offsets.commit(group, topic, id, FirstOffsets.at(host.store(), topic, id, since));
             }
         }
-    }
-
-    /** Where a client begins in a queue. May wait for the disk. */
-    public static long firstOffset(MessageReads store, String topic, int queueId, long since) {
-        return Math.max(
-                store.minOffset(topic, queueId),
-                store.offsetByTime(topic, queueId, since, TimeBoundary.LOWER));
     }
 
     /** The store time from which a client's group reads a topic; {@link #NO_START} if it has ended. */

@@ -7,6 +7,7 @@ import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.common.group.ClientGroup;
 import io.apogeemq.common.group.GroupAttributes;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Quota;
@@ -136,12 +137,18 @@ final class GroupAdmin {
                         SubscriptionGroupConfig.named(setting.group()));
         Map<String, String> added =
                 WireJson.object(setting.value()).requireObject("attributes").toTexts();
-        save(List.of(group.toBuilder().attributes(added).build()), reply);
+        saveCopy(group.toBuilder().attributes(added).build(), reply);
     }
 
-    /** Without the attributes: a quota is set by itself, often on all brokers. */
+    /** A group that follows its topic is not created now. The broker asks the others for its start when it needs that. */
+    private void saveCopy(SubscriptionGroupConfig group, Reply reply) {
+        save(List.of(group.toBuilder().start(GroupStart.OF_OLDER_GROUP).build()), reply);
+    }
+
+    /** Without the attributes: a quota is set by itself, often on all brokers. The start differs between them. */
     private static String text(SubscriptionGroupConfig whole) {
-        SubscriptionGroupConfig group = whole.toBuilder().attributes(Map.of()).build();
+        SubscriptionGroupConfig group =
+                whole.toBuilder().attributes(Map.of()).start(GroupStart.NONE).build();
         boolean isDefault = group.equals(SubscriptionGroupConfig.named(group.groupName()));
         return isDefault ? "" : WireJson.text(SubscriptionGroupConfigJson.body(group));
     }
@@ -153,9 +160,9 @@ final class GroupAdmin {
             if (!wanted.groupName().equals(name)) {
                 throw RequestRefused.invalid("the " + setting.name() + " name another group");
             }
-            save(List.of(wanted), reply);
+            saveCopy(wanted, reply);
         } else if (groups.findOrNull(name) == null) {
-            save(List.of(SubscriptionGroupConfig.named(name)), reply);
+            saveCopy(SubscriptionGroupConfig.named(name), reply);
         }
     }
 

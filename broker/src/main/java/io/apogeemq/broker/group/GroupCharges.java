@@ -110,6 +110,7 @@ public final class GroupCharges {
         for (var attribute : group.attributes().entrySet()) {
             bytes += 128 + 2L * (attribute.getKey().length() + attribute.getValue().length());
         }
+        bytes += group.start().topics().stream().mapToLong(it -> 64 + 2L * it.length()).sum();
         boolean hasOwnDelays = !group.groupRetryPolicy().equals(GroupRetryPolicy.DEFAULT);
         return hasOwnDelays && group.groupRetryPolicy() instanceof GroupRetryPolicy.Customized own
                 ? bytes + 24L * own.nextMillis().size()

@@ -9,6 +9,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.LightQueueName;
@@ -25,12 +26,14 @@ import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.server.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,6 +42,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +88,9 @@ public final class GroupConfigs extends StateTable {
 
     /** Unsaved groups, created on first use, with the nanoTime of their creation. */
     private final ConcurrentMap<String, Long> unsaved = new ConcurrentHashMap<>();
+
+    /** The groups whose {@link GroupStart} the journal lacks. */
+    private final Set<String> unrecordedStarts = ConcurrentHashMap.newKeySet();
 
     private volatile Map<String, Map<String, Integer>> forbidden = Map.of(); // by group and topic
     private volatile DataVersion version = DataVersion.NONE; // written after the groups
@@ -219,6 +226,22 @@ public final class GroupConfigs extends StateTable {
         }
     }
 
+    /** Hot: one lookup. */
+    public GroupStart startOf(String group) {
+        SubscriptionGroupConfig config = groups.get(group);
+        return config == null ? GroupStart.NONE : config.start();
+    }
+
+    /** Does not block; the next tick records the change. */
+    public void changeStart(String group, UnaryOperator<GroupStart> change) {
+        GroupStart before = startOf(group);
+        groups.computeIfPresent(
+                group, (name, it) -> it.toBuilder().start(change.apply(it.start())).build());
+        if (!startOf(group).equals(before)) {
+            unrecordedStarts.add(group);
+        }
+    }
+
     /** Saves a group that was created on first use and has an offset, without waiting for the next batch. May block. */
     public void saveIfNew(String group) {
         if (unsaved.containsKey(group)) {
@@ -315,7 +338,20 @@ public final class GroupConfigs extends StateTable {
 
     /** Creates or updates several groups, all or none. */
     public void putAll(Collection<SubscriptionGroupConfig> wanted) {
-        journal.change(() -> wanted.stream().map(GroupConfigs::entry).toList());
+        journal.change(
+                () -> wanted.stream().map(this::withStart).map(GroupConfigs::entry).toList());
+    }
+
+    /** A group that exists keeps its start. One that has left offsets behind goes on from them. */
+    private SubscriptionGroupConfig withStart(SubscriptionGroupConfig wanted) {
+        String name = wanted.groupName();
+        GroupStart start = wanted.start();
+        if ((groups.containsKey(name) && !isNew(name)) || hasOffsets.test(name)) {
+            start = startOf(name);
+        } else if (start.equals(GroupStart.NONE)) {
+            start = GroupStart.createdAt(clock.millis());
+        }
+        return wanted.toBuilder().start(start.isKnown() ? start : GroupStart.NONE).build();
     }
 
     /**
@@ -399,6 +435,15 @@ public final class GroupConfigs extends StateTable {
     @Override
     public void tick() {
         save(hasOffsets);
+        List<StateEntry> starts = new ArrayList<>();
+        for (String group : unrecordedStarts) {
+            unrecordedStarts.remove(group);
+            Optional.ofNullable(groups.get(group)).ifPresent(it -> starts.add(entry(it)));
+        }
+        // Without the record, another master takes the next start for the first. That is safe.
+        if (!starts.isEmpty() && !journal.record(this, starts)) {
+            journal.changeLocally(this, () -> {});
+        }
     }
 
     @Override

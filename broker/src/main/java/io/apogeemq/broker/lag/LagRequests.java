@@ -5,6 +5,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.ShownOffsets;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
@@ -28,6 +29,7 @@ import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.server.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -135,13 +137,25 @@ final class LagRequests {
         var header = request.fields().as(GetConsumeStatsRequestHeader.class);
         String group = header.consumerGroup();
         SortedMap<MessageQueue, QueueProgress> table = new TreeMap<>();
+        Map<ShownOffsets.Shown, Long> firstOpen = new HashMap<>();
         double consumeTps = 0;
         long answerBytes = 0;
         for (TopicConfig topic : wantedTopics(header)) {
             answerBytes = withRowsOf(topic, answerBytes);
-            table.putAll(statistics(group, topic));
+            QueueCounts counts = countsOf(group, topic);
+            for (int id = 0; id < counts.queues(); id++) {
+                long first = counts.firstOpen(id); // before the group can move on
+                QueueProgress shown = counts.statistics(id);
+                table.put(new MessageQueue(topic.topicName(), identity.brokerName(), id), shown);
+                if (first < shown.consumerOffset()) {
+                    firstOpen.put(
+                            new ShownOffsets.Shown(topic.topicName(), id, shown.consumerOffset()),
+                            first);
+                }
+            }
             consumeTps += stats.consumeRate(group, topic.topicName());
         }
+        core.offsets().shown().note(reply.connection(), group, firstOpen);
         reply.succeedWith(new ConsumeStats(table, consumeTps));
     }
 

@@ -191,6 +191,14 @@ final class QueueCounts {
                 : progress(at, queueId, at.within(taken - open.inFlight), taken);
     }
 
+    /** The place to continue from, which {@link #statistics} may not show. */
+    long firstOpen(int queueId) {
+        Open open = open(queueId);
+        return isBroadcasting || reader.isSummed()
+                ? open.at.end()
+                : open.at.within(Math.min(open.at.firstOpen(), open.oldest));
+    }
+
     private QueueProgress progress(QueueStanding at, int queueId, long next, long taken) {
         long last = reader.isSummed() ? 0 : store.storeTimestamp(topic, queueId, next - 1);
         return new QueueProgress(at.end(), next, Math.max(0, last), taken);

@@ -56,6 +56,7 @@ public final class ClientOffsets {
     private final MessageReads store;
     private final Leadership leadership;
     private final DeliveryNotes notes;
+    private final FirstPulls firstPulls;
     private final boolean isMaster;
     private QueryListener queries =
             (group, topic, queueId, client) -> {}; // set before the ports open
@@ -70,7 +71,9 @@ public final class ClientOffsets {
             MessageReads store,
             Leadership leadership,
             DeliveryNotes notes,
+            FirstPulls firstPulls,
             boolean isMaster) {
+        this.firstPulls = firstPulls;
         this.notes = notes;
         this.offsets = requireNonNull(offsets, "offsets");
         this.truncation = requireNonNull(truncation, "truncation");
@@ -91,6 +94,10 @@ public final class ClientOffsets {
 
     public void takeOverFrom(Predecessor other) {
         predecessor = other;
+    }
+
+    FirstPulls firstPulls() {
+        return firstPulls;
     }
 
     Predecessor predecessor() {
@@ -189,10 +196,15 @@ public final class ClientOffsets {
     }
 
     /**
-     * The target of a reset that this pull must be answered with, or {@link
+     * The target of a reset or of {@link FirstPulls} that this pull must be answered with, or {@link
      * ConsumerOffsets#NO_OFFSET}. The client counts as told from now on.
      */
     public long resetTarget(PullMessageRequestHeader pull, Connection client) {
+        long owed = firstPulls.redirect(pull, client);
+        if (owed != ConsumerOffsets.NO_OFFSET) {
+
+            return owed;
+        }
         QueuePosition position =
                 offsets.position(pull.consumerGroup(), pull.topic(), pull.queueId());
         if (position == null) {

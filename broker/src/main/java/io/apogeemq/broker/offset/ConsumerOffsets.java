@@ -3,6 +3,7 @@ package io.apogeemq.broker.offset;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.ConsumerMember;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.ClientGroup;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.protocol.DataVersion;
@@ -48,6 +49,7 @@ public final class ConsumerOffsets implements CommittedOffsets {
     }
 
     private final QueueEnds queueEnds;
+    private final Clock clock;
     private final ConcurrentMap<String, ConcurrentMap<String, TopicPositions>> byGroup =
             new ConcurrentHashMap<>();
     private final Set<String> knownTopics = ConcurrentHashMap.newKeySet(); // all above, or more
@@ -61,7 +63,8 @@ public final class ConsumerOffsets implements CommittedOffsets {
     private volatile boolean isAnyTouched;
 
     /** Without offsets. */
-    public ConsumerOffsets(QueueEnds queueEnds) {
+    public ConsumerOffsets(QueueEnds queueEnds, Clock clock) {
+        this.clock = clock;
         this.queueEnds = requireNonNull(queueEnds, "queueEnds");
     }
 
@@ -101,7 +104,12 @@ public final class ConsumerOffsets implements CommittedOffsets {
             return CommitResult.REFUSED_BEYOND_END;
         }
         if (position == null) {
-            position = topicPositions(group, topic).findOrAdd(queueId);
+            boolean isFirst = queueIdBound(group, topic) == 0;
+            TopicPositions positions = topicPositions(group, topic);
+            if (isFirst) {
+                positions.firstCommitMillis = clock.millis();
+            }
+            position = positions.findOrAdd(queueId);
         }
         CommitResult result = position.commit(offset, client, false);
         if (result == CommitResult.STORED) {
@@ -196,6 +204,15 @@ public final class ConsumerOffsets implements CommittedOffsets {
         Map<String, TopicPositions> topics = byGroup.get(group);
         TopicPositions positions = topics == null ? null : topics.get(topic);
         return positions == null ? 0 : positions.size();
+    }
+
+    /** The group has read the topic since this time at the earliest: 0 if it is not known, or {@link FirstOffsets#NO_TIME}. */
+    long readsSince(String group, String topic) {
+        Map<String, TopicPositions> topics = byGroup.get(group);
+        TopicPositions positions = topics == null ? null : topics.get(topic);
+        return positions == null || isEmpty(positions)
+                ? FirstOffsets.NO_TIME
+                : positions.firstCommitMillis;
     }
 
     /** Whether a client was the last to read or to commit in some queue of the topic. */

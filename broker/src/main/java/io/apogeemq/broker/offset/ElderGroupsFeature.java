@@ -1,6 +1,5 @@
 package io.apogeemq.broker.offset;
 
-import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.TopicRoutes;
 import io.apogeemq.broker.state.StateFeature;
@@ -15,7 +14,6 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
-import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.time.Duration;
 import java.util.HashMap;
@@ -143,20 +141,10 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                                                 .toArray(CompletableFuture<?>[]::new)));
     }
 
-    /** The master of each, or a slave if that is away. */
     private List<String> otherBrokers(Optional<TopicRouteData> route) {
-        BrokerIdentity self = host.identity();
-        return route
-                .orElseThrow(() -> new IllegalStateException("no NameServer has its route"))
-                .brokerDatas()
-                .stream()
-                .filter(
-                        it ->
-                                it.cluster().equals(self.clusterName())
-                                        && !it.brokerName().equals(self.brokerName()))
-                .map(BrokerData::brokerAddrs)
-                .flatMap(addresses -> addresses.values().stream().limit(1))
-                .toList();
+        return FirstOffsets.otherSets(
+                route.orElseThrow(() -> new IllegalStateException("no NameServer has its route")),
+                host.identity());
     }
 
     /** RocketMQ ignores the topics, and sends all offsets. */

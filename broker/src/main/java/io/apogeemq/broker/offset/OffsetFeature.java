@@ -12,6 +12,7 @@ import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.remoting.code.RequestCode.CLONE_GROUP_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.FORWARD_COMMITS;
 import static io.apogeemq.remoting.code.RequestCode.GET_EARLIEST_MSG_STORETIME;
+import static io.apogeemq.remoting.code.RequestCode.GET_GROUP_START;
 import static io.apogeemq.remoting.code.RequestCode.GET_MAX_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_MIN_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
@@ -67,6 +68,8 @@ public final class OffsetFeature {
     private final LogTruncation truncation;
     private final ClientOffsets clients;
     private final ReaderRules readerRules;
+    private final FirstOffsets firstOffsets;
+    private final ShownOffsets shown = new ShownOffsets();
     private final ConsumerGroups consumers;
     private BiConsumer<String, String> afterReset; // set before the ports open
 
@@ -80,7 +83,7 @@ public final class OffsetFeature {
             GroupFeature groups,
             DeliveryNotes notes) {
         store = host.store();
-        committed = COMMITTED.in(host, () -> new ConsumerOffsets(store::nextOffset));
+        committed = COMMITTED.in(host, () -> new ConsumerOffsets(store::nextOffset, host.clock()));
         table = TABLE.in(host, () -> openTable(host, state.journal(), topics, groups));
         consumers = groups.consumers();
         progress = new Progress(committed, consumers, store);
@@ -99,11 +102,15 @@ public final class OffsetFeature {
                         store,
                         leadership,
                         notes,
+                        new FirstPulls(host),
                         host.isMaster());
         clients.onCommit((commit, client) -> groups.committed(commit.consumerGroup(), client));
         readerRules = new ReaderRules(groups.configs(), topics);
         var forwarded = new ForwardedCommits(clients, table, readerRules, topics.light());
-        var offsets = new OffsetProcessor(host, clients, truncation, readerRules, topics);
+        firstOffsets = new FirstOffsets(host, groups, committed);
+        host.serve(GET_GROUP_START, firstOffsets::tell, Permission.SERVER, IO, ANY_ROLE);
+        host.onDisconnect(shown::forget);
+        var offsets = new OffsetProcessor(host, this, topics);
         host.serve(
                 QUERY_CONSUMER_OFFSET,
                 offsets::query,
@@ -247,6 +254,14 @@ public final class OffsetFeature {
 
     public ReaderRules readerRules() {
         return readerRules;
+    }
+
+    public FirstOffsets firstOffsets() {
+        return firstOffsets;
+    }
+
+    public ShownOffsets shown() {
+        return shown;
     }
 
     public OffsetTable table() {

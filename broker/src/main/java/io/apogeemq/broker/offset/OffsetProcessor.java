@@ -1,11 +1,10 @@
 package io.apogeemq.broker.offset;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -21,10 +20,12 @@ import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,20 +44,19 @@ public final class OffsetProcessor {
     private final ClientOffsets offsets;
     private final LogTruncation truncation;
     private final ReaderRules readers;
+    private final FirstOffsets firsts;
+    private final ShownOffsets shown;
     private final LightTopics light;
     private final MessageStore store;
     private final Executor executor;
     private final LogThrottle staleCommits;
 
-    public OffsetProcessor(
-            FeatureHost host,
-            ClientOffsets offsets,
-            LogTruncation truncation,
-            ReaderRules readers,
-            TopicFeature topics) {
-        this.offsets = requireNonNull(offsets, "offsets");
-        this.truncation = requireNonNull(truncation, "truncation");
-        this.readers = requireNonNull(readers, "readers");
+    OffsetProcessor(FeatureHost host, OffsetFeature feature, TopicFeature topics) {
+        this.offsets = feature.clients();
+        this.truncation = feature.truncation();
+        this.readers = feature.readerRules();
+        this.firsts = feature.firstOffsets();
+        this.shown = feature.shown();
         this.light = topics.light();
         this.store = host.store();
         this.executor = host.coldRead();
@@ -72,6 +72,9 @@ public final class OffsetProcessor {
                         header.topic(),
                         header.queueId(),
                         reply.connection());
+        if (committed == ConsumerOffsets.NO_OFFSET && isQueue(header.topic(), header.queueId())) {
+            firsts.noteQuery(header.consumerGroup(), header.topic(), reply.connection());
+        }
         if (committed != ConsumerOffsets.NO_OFFSET) {
             if (!offsets.predecessor().answers(header, committed, reply)) {
                 answer(reply, committed);
@@ -94,8 +97,8 @@ public final class OffsetProcessor {
 
     /**
      * Start of a group without an offset: the end of an empty queue, or its first message if that
-     * still exists and is recent. Otherwise the client decides. If it also did so for an empty
-     * queue, it would query the end in a second request and miss messages that arrive in between.
+     * still exists and is recent, or else the first that it is owed. Otherwise the client decides.
+     * If it also did so for an empty queue, it would query the end in a second request and miss messages that arrive in between.
      *
      * <p>A client that begins at a time looks that up itself, except in a retry topic: there it would
      * begin at the end.
@@ -110,6 +113,48 @@ public final class OffsetProcessor {
         if (begin != store.maxOffset(topic, queueId) || !isQueue(topic, queueId)) {
             begin = looksUp ? -1 : store.recentStart(topic, queueId);
         }
+        if (begin >= 0 || looksUp || TopicName.isRetry(topic) || !isQueue(topic, queueId)) {
+            answerStart(reply, begin);
+            return;
+        }
+        firsts.owedSince(asked.consumerGroup(), topic)
+                .thenCompose(since -> firstOwed(asked, since, reply.connection()))
+                .whenComplete(
+                        (offset, failure) -> {
+                            if (failure == null) {
+                                answerStart(reply, offset);
+                            } else {
+                                reply.fail(
+                                        ResponseCode.SYSTEM_BUSY,
+                                        "the group's first offset can't be looked up now, try again later: "
+                                                + failure.getMessage());
+                            }
+                        });
+    }
+
+    /** Negative if the client decides. */
+    private CompletableFuture<Long> firstOwed(
+            QueryConsumerOffsetRequestHeader asked, long since, Connection client) {
+        return since == FirstOffsets.NO_TIME
+                ? CompletableFuture.completedFuture(ConsumerOffsets.NO_OFFSET)
+                : firsts.awaitHeartbeat(asked.consumerGroup(), client)
+                        .thenApplyAsync(any -> lookUpOwed(asked, since, client), executor);
+    }
+
+    private long lookUpOwed(QueryConsumerOffsetRequestHeader asked, long since, Connection client) {
+        long first = FirstOffsets.at(store, asked.topic(), asked.queueId(), since);
+        Optional<ConsumeFrom> wish = firsts.wishOf(asked.consumerGroup(), client);
+        if (wish.isEmpty()) {
+            offsets.firstPulls()
+                    .expect(asked.consumerGroup(), asked.topic(), asked.queueId(), first, client);
+        } else if (wish.get() == ConsumeFrom.CONSUME_FROM_LAST_OFFSET) {
+            truncation.answered(asked.topic(), asked.queueId(), first, client);
+            return first;
+        }
+        return ConsumerOffsets.NO_OFFSET;
+    }
+
+    private static void answerStart(Reply reply, long begin) {
         if (begin >= 0) {
             answer(reply, begin);
         } else {
@@ -145,7 +190,11 @@ public final class OffsetProcessor {
             throw noQueue(header.topic(), header.queueId());
         }
         readers.chargeCommit(header.consumerGroup(), topic.get(), reply);
-        answer(reply, header, offsets.commit(header, reply.connection(), reply.isWanted()));
+        Connection client = reply.connection();
+        answer(
+                reply,
+                header,
+                offsets.commit(shown.meant(header, client), client, reply.isWanted()));
     }
 
     static RequestRefused noQueue(String topic, int queueId) {
@@ -216,6 +265,7 @@ public final class OffsetProcessor {
                         ? store.maxOffset(header.topic(), header.queueId())
                         : store.nextOffset(header.topic(), header.queueId());
         truncation.answered(header.topic(), header.queueId(), end, reply.connection());
+        offsets.firstPulls().toldEnd(header.topic(), header.queueId(), end, reply.connection());
         answer(reply, end);
     }
 

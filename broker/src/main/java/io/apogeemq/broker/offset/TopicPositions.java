@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
 final class TopicPositions {
     private static final int INITIAL_SIZE = 8;
 
+    /** When a commit created these; 0 if they were loaded, copied or reset. */
+    volatile long firstCommitMillis;
+
     private volatile AtomicReferenceArray<QueuePosition> byQueue =
             new AtomicReferenceArray<>(INITIAL_SIZE);
 

@@ -6,6 +6,7 @@ import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.history.DeliveryNotes;
+import io.apogeemq.broker.offset.FirstOffsets;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.pull.UnorderedReads;
 import io.apogeemq.broker.subscription.Sieve;
@@ -68,6 +69,7 @@ final class PopProcessor implements RequestProcessor {
     private final ReceiptAnswers receipts;
     private final BrokerStats stats;
     private final DeliveryNotes notes;
+    private final FirstOffsets firsts;
     private final MessageStore store;
     private final Executor coldRead;
     private final String brokerName;
@@ -89,6 +91,7 @@ final class PopProcessor implements RequestProcessor {
         this.acks = core.acks().withinClientPatience();
         this.stats = core.stats().counters();
         this.notes = core.notes();
+        this.firsts = core.offsets().firstOffsets();
         this.store = core.host().store();
         this.coldRead = core.host().coldRead();
         this.brokerName = core.host().identity().brokerName();
@@ -192,6 +195,7 @@ final class PopProcessor implements RequestProcessor {
                             room,
                             mayBlock);
             round.noteIn(notes, reply());
+            round.beginBy(firsts);
             topic.notePop(now, ask.order());
             Sieves sieves = parts.gate().sieves();
             try (Sieve sieve = sieves.ofPopOrNull(header, reply().connection())) {

@@ -4,6 +4,7 @@ import io.apogeemq.broker.broadcast.BroadcastFeature;
 import io.apogeemq.broker.history.DeliveryNotes;
 import io.apogeemq.broker.history.Note;
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.FirstOffsets;
 import io.apogeemq.broker.subscription.Sieve;
 import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.common.message.RecordLayout;
@@ -49,6 +50,7 @@ final class Round {
     private Sieve ofRetries; // null until a pop with a filter reads a retry
     private DeliveryNotes notes; // null unless it serves a pop
     private Reply client; // the same
+    private FirstOffsets firsts; // the same
     private int maxNew;
     private long rest;
 
@@ -81,6 +83,10 @@ final class Round {
         this.sieve = sieveOrNull;
         this.sieves = sieves;
         this.pop = pop;
+    }
+
+    void beginBy(FirstOffsets firsts) {
+        this.firsts = firsts;
     }
 
     void noteIn(DeliveryNotes notes, Reply client) {
@@ -283,6 +289,9 @@ final class Round {
 
     /** As in RocketMQ: from the last message means from the first one while that is recent. */
     private void start(PopQueue queue) {
+        if (firsts != null) {
+            firsts.noteReader(ask.group(), ask.topic());
+        }
         long begin = store.minOffset(queue.topic(), queue.queueId());
         long end = store.maxOffset(queue.topic(), queue.queueId());
         if (ask.startsAtFirst() || queue.mark() != TopicMark.ORIGINAL || begin >= end) {
@@ -291,13 +300,26 @@ final class Round {
             later = Later.ON_DISK;
         } else if (queue.owner().sinceMillis() != BroadcastFeature.NO_START) {
             long since = queue.owner().sinceMillis();
-            queue.ledger()
-                    .startAt(
-                            BroadcastFeature.firstOffset(
-                                    store, queue.topic(), queue.queueId(), since));
+            queue.ledger().startAt(FirstOffsets.at(store, queue.topic(), queue.queueId(), since));
         } else {
             long recent = store.recentStart(queue.topic(), queue.queueId());
-            queue.ledger().startAt(recent >= 0 ? recent : end - 1);
+            if (recent >= 0) {
+                queue.ledger().startAt(recent);
+            } else {
+                startInAged(queue, end);
+            }
+        }
+    }
+
+    private void startInAged(PopQueue queue, long end) {
+        CompletableFuture<Long> owed = firsts.owedSince(ask.group(), ask.topic());
+        if (!owed.isDone()) {
+            noted(Later.after(owed));
+        } else if (owed.join() == FirstOffsets.NO_TIME) {
+            queue.ledger().startAt(end - 1);
+        } else {
+            queue.ledger()
+                    .startAt(FirstOffsets.at(store, queue.topic(), queue.queueId(), owed.join()));
         }
     }
 

@@ -11,12 +11,14 @@ import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -183,6 +185,23 @@ class GroupConfigsTest {
                 () -> groups.putAll(List.of(SubscriptionGroupConfig.named("G"))));
 
         assertNull(groups.findOrNull("G"));
+    }
+
+    @Test
+    void aFirstStartOutlastsAnUpdateAndARestart() {
+        GroupConfigs groups = open();
+        groups.putAll(
+                List.of(
+                        SubscriptionGroupConfig.builder("G")
+                                .start(GroupStart.createdAt(5))
+                                .build()));
+        groups.changeStart("G", it -> it.naming(List.of("orders"), 7).ended(9));
+        groups.tick();
+        assertEquals(new GroupStart(5, 7, 9, Set.of("orders")), open().startOf("G"));
+
+        open().putAll(List.of(SubscriptionGroupConfig.builder("G").retryMaxTimes(3).build()));
+
+        assertEquals(new GroupStart(5, 7, 9, Set.of("orders")), open().startOf("G"));
     }
 
     private GroupConfigs open() {

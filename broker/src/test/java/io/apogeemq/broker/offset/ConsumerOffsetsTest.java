@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.Test;
 class ConsumerOffsetsTest {
     private static final long END = 1000;
 
-    private final ConsumerOffsets offsets = new ConsumerOffsets((topic, queueId) -> END);
+    private final ConsumerOffsets offsets =
+            new ConsumerOffsets((topic, queueId) -> END, Clock.SYSTEM);
 
     @Test
     void hasNoOffsetUntilSomebodyCommits() {
@@ -174,7 +176,7 @@ class ConsumerOffsetsTest {
 
     @Property
     void equalsAMapThatOnlyGrowsExceptForResets(@ForAll("steps") List<Step> steps) {
-        ConsumerOffsets tested = new ConsumerOffsets((topic, queueId) -> END);
+        ConsumerOffsets tested = new ConsumerOffsets((topic, queueId) -> END, Clock.SYSTEM);
         Map<String, Long> model = new HashMap<>();
         for (Step step : steps) {
             String key = step.group + step.queueId;
@@ -214,7 +216,7 @@ class ConsumerOffsetsTest {
             offsets.commit(step.group, "T", step.queueId, step.offset);
         }
 
-        ConsumerOffsets read = new ConsumerOffsets((topic, queueId) -> END);
+        ConsumerOffsets read = new ConsumerOffsets((topic, queueId) -> END, Clock.SYSTEM);
         read.restore(
                 ConsumerOffsetTable.fromJson(offsets.snapshot().toJson()),
                 Map.of(),

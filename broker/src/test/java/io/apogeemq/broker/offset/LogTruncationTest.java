@@ -11,6 +11,7 @@ import io.apogeemq.broker.group.FakeConnection;
 import io.apogeemq.broker.lag.GroupDriver;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.code.RequestCode;
@@ -323,7 +324,7 @@ class LogTruncationTest {
     @Test
     void trustsOnlyTheCommittedOffsetIfItIsNotKnownWhereTheLogsDiffer() {
         ManualClock clock = new ManualClock();
-        var offsets = new ConsumerOffsets((topic, queueId) -> END);
+        var offsets = new ConsumerOffsets((topic, queueId) -> END, Clock.SYSTEM);
         offsets.commit("CG", "T", 0, LEFT);
         var truncation =
                 new LogTruncation(
@@ -474,7 +475,7 @@ class LogTruncationTest {
                 watchTime,
                 Map.of(),
                 (queue, logEnd) -> 0,
-                new ConsumerOffsets((topic, queueId) -> END),
+                new ConsumerOffsets((topic, queueId) -> END, Clock.SYSTEM),
                 new ConsumerGroups(Duration.ofMinutes(2), clock, group -> {}),
                 clock);
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.WireJson;
@@ -187,7 +188,7 @@ class OffsetTableTest {
     }
 
     private ConsumerOffsets reread() {
-        ConsumerOffsets read = new ConsumerOffsets((topic, queueId) -> 1000);
+        ConsumerOffsets read = new ConsumerOffsets((topic, queueId) -> 1000, Clock.SYSTEM);
         StateJournal journal = journals.restart();
         journal.open(
                 new OffsetTable(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.FakeConnection;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
@@ -116,7 +117,7 @@ class PowerCutConsumersTest {
         private void start() {
             loops = new ManualLoops(clock);
             store = MessageStore.open(CONFIG, ArrivalListener.NONE, clock, disk, loops).start();
-            offsets = new ConsumerOffsets(store::nextOffset);
+            offsets = new ConsumerOffsets(store::nextOffset, Clock.SYSTEM);
             if (savedOffsets != null) {
                 offsets.restore(savedOffsets, Map.of(), new ArrayList<>());
             }

@@ -151,7 +151,7 @@ abstract class OnSimulatedDisk {
         loops = new ManualLoops(clock);
         store = MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
         journal = JournalFixture.leading(store, CONFIG, waiting);
-        var offsets = new ConsumerOffsets(store::nextOffset);
+        var offsets = new ConsumerOffsets(store::nextOffset, Clock.SYSTEM);
         var retries =
                 new PopRetryTopics(
                         TopicConfigs.open(journal, clock),

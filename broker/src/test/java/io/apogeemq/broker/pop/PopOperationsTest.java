@@ -16,13 +16,16 @@ import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.metrics.Samples;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
@@ -65,6 +68,31 @@ class PopOperationsTest extends WithOneBroker {
         assertEquals(0, own.queues().get(0).progress().consumerOffset());
         assertEquals(5, own.queues().get(0).progress().pullOffset());
         assertEquals(1, lag(group, "%RETRY%LagGroup_Lag").lag().ready());
+    }
+
+    /** Apache's cloneGroupOffset commits the offsets that it is shown. */
+    @Test
+    void aCloneByApachesToolBeginsAtTheFirstOpenMessage() {
+        Popper group = Popper.of(broker, "Shown", 1);
+        group.send(0, "done", "open", "acked", "new");
+        List<PoppedMessage> popped = group.pop("maxMsgNums", 3);
+        group.ackAll(List.of(popped.get(0), popped.get(2)));
+
+        byte[] stats =
+                group.admin(RequestCode.GET_CONSUME_STATS, "consumerGroup", group.group()).body();
+        long shown =
+                WireJson.read(stats, ConsumeStats.class)
+                        .offsetTable()
+                        .get(new MessageQueue("Shown", "brk-a", 0))
+                        .consumerOffset();
+        broker.call(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                new UpdateConsumerOffsetRequestHeader("ShownClone", "Shown", 0, shown));
+
+        assertEquals(2, shown, "its tools count two messages of lag");
+        assertEquals(
+                List.of("open", "acked", "new"),
+                bodies(new Popper(broker, "ShownClone", "Shown").pop()));
     }
 
     private static TopicLag lag(Popper group, String topic) {

@@ -62,7 +62,7 @@ class HalfRecoveryTest {
 
         try (MessageStore store = open()) {
             var halves = new HalfMessages();
-            var offsets = new ConsumerOffsets(store::nextOffset);
+            var offsets = new ConsumerOffsets(store::nextOffset, Clock.SYSTEM);
             var ops = new OpRecords(halves, store, offsets, HOST, Clock.SYSTEM);
             new HalfRecovery(store, offsets, halves, ops).run(0);
 
@@ -81,7 +81,7 @@ class HalfRecoveryTest {
                     new OpRecords(
                             halves,
                             store,
-                            new ConsumerOffsets(store::nextOffset),
+                            new ConsumerOffsets(store::nextOffset, Clock.SYSTEM),
                             HOST,
                             Clock.SYSTEM)) {
                 ops.recordRollback(1, false);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.common.TestSeed;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.RecordDecoder;
@@ -43,7 +44,7 @@ class OpSummaryTest {
     private final ManualClock clock = new ManualClock();
     private final ManualLoops loops = new ManualLoops(clock);
     private final MessageStore store = open();
-    private final ConsumerOffsets offsets = new ConsumerOffsets(store::nextOffset);
+    private final ConsumerOffsets offsets = new ConsumerOffsets(store::nextOffset, Clock.SYSTEM);
     private HalfMessages halves;
     private OpRecords ops;
 

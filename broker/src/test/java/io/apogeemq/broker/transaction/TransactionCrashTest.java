@@ -20,6 +20,7 @@ import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.Slow;
 import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -174,7 +175,7 @@ class TransactionCrashTest {
                             loops.clockThatRuns("dispatch"),
                             disk,
                             loops);
-            ConsumerOffsets offsets = new ConsumerOffsets(store::nextOffset);
+            ConsumerOffsets offsets = new ConsumerOffsets(store::nextOffset, Clock.SYSTEM);
             journal = JournalFixture.leading(store, CONFIG_DIR, clock);
             journal.open(new OffsetTable(journal, offsets, store, CONFIG_DIR, Set.of(), clock));
             TimerThread timer = new TimerThread(clock, loops, store.failingTasks());

@@ -10,6 +10,8 @@ import java.util.Map;
  *
  * <p>Create with {@link #builder(String)}, modify with {@link #toBuilder()}. Source: store spec,
  * "SubscriptionGroupConfig members"; broker spec, "Groups".
+ *
+ * @param start travels with the settings, but differs between brokers, so {@link #equals} leaves it out
  */
 public record SubscriptionGroupConfig(
         String groupName,
@@ -26,7 +28,8 @@ public record SubscriptionGroupConfig(
         int groupSysFlag, // 1 unit subscription
         int consumeTimeoutMinute,
         List<Subscription> subscriptionDataSet,
-        Map<String, String> attributes) {
+        Map<String, String> attributes,
+        GroupStart start) {
 
     /** A subscription stored on the broker. */
     public record Subscription(
@@ -70,7 +73,37 @@ public record SubscriptionGroupConfig(
         builder.consumeTimeoutMinute = consumeTimeoutMinute;
         builder.subscriptionDataSet = subscriptionDataSet;
         builder.attributes = attributes;
+        builder.start = start;
         return builder;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof SubscriptionGroupConfig it && settings().equals(it.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    private List<Object> settings() {
+        return List.of(
+                groupName,
+                consumeEnable,
+                consumeFromMinEnable,
+                consumeBroadcastEnable,
+                consumeMessageOrderly,
+                retryQueueNums,
+                retryMaxTimes,
+                groupRetryPolicy,
+                brokerId,
+                whichBrokerWhenConsumeSlowly,
+                notifyConsumerIdsChangedEnable,
+                groupSysFlag,
+                consumeTimeoutMinute,
+                subscriptionDataSet,
+                attributes);
     }
 
     /** Builds the settings of one group. Threads: confined to its creator. */
@@ -90,6 +123,7 @@ public record SubscriptionGroupConfig(
         private int consumeTimeoutMinute = 15;
         private List<Subscription> subscriptionDataSet = List.of();
         private Map<String, String> attributes = Map.of();
+        private GroupStart start = GroupStart.NONE;
 
         private Builder(String groupName) {
             this.groupName = groupName;
@@ -165,6 +199,11 @@ public record SubscriptionGroupConfig(
             return this;
         }
 
+        public Builder start(GroupStart value) {
+            start = value;
+            return this;
+        }
+
         public SubscriptionGroupConfig build() {
             return new SubscriptionGroupConfig(
                     groupName,
@@ -181,7 +220,8 @@ public record SubscriptionGroupConfig(
                     groupSysFlag,
                     consumeTimeoutMinute,
                     subscriptionDataSet,
-                    attributes);
+                    attributes,
+                    start);
         }
     }
 }

@@ -687,6 +687,12 @@ public final class RequestCode {
     public static final int PREVIEW_CLONE_OFFSET = 30_052;
 
     /**
+     * Broker to a broker of another replica set: what it knows of a group's first start, and since when the group has
+     * read a topic there. It has the header of QUERY_CONSUMER_OFFSET.
+     */
+    public static final int GET_GROUP_START = 30_057;
+
+    /**
      * Admin tool to master: moves a group past one message, if it still stands there.
      *
      * <p>Fields: those of 222, and {@code ifAt}: refuses unless that is the group's next offset, and sends 220 to its

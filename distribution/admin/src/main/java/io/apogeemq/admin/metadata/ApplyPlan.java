@@ -254,6 +254,9 @@ final class ApplyPlan {
                                 + "' keeps its retry queues; when they are consumed, use 'mqadmin updateSubGroup'");
                 wanted = wanted.toBuilder().retryQueueNums(old.retryQueueNums()).build();
             }
+            if (elsewhere.isPresent()) {
+                wanted = wanted.toBuilder().start(old.start().forCopy()).build();
+            }
             tables.put(set.address(), wanted);
         }
     }

@@ -174,6 +174,7 @@ public final class ExportMetadata {
         }
         return first.toBuilder()
                 .retryQueueNums(first.retryQueueNums() + next.retryQueueNums())
+                .start(first.start().and(next.start()))
                 .build();
     }
 

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.common.group.GroupAttributes;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Attribute;
 import io.apogeemq.common.topic.Attribute.Values;
@@ -30,6 +31,7 @@ record Field<C>(
         BiFunction<C, String, C> setter) {
     static final Values<Boolean> SWITCH = Values.oneOf(List.of(true, false)).inAnyCase();
     static final String QUEUES = "queues";
+    static final String CREATED = "createdMillis";
 
     private static final Values<Integer> COUNT = number(0, Integer.MAX_VALUE);
     private static final Values<Long> BROKER_ID =
@@ -122,7 +124,13 @@ record Field<C>(
                                     "retryPolicy",
                                     RetryPolicyText.VALUES,
                                     it -> RetryPolicyText.of(it.groupRetryPolicy()),
-                                    SubscriptionGroupConfig.Builder::groupRetryPolicy)),
+                                    SubscriptionGroupConfig.Builder::groupRetryPolicy),
+                            // It counts only when the group is created, so no broker differs in it.
+                            new Field<>(
+                                    CREATED,
+                                    Values.number("milliseconds since 1970", 1, Long.MAX_VALUE),
+                                    group -> Optional.empty(),
+                                    Field::createdAt)),
                     GroupAttributes.SCHEMA,
                     SubscriptionGroupConfig::attributes,
                     (group, all) -> group.toBuilder().attributes(all).build());
@@ -132,6 +140,10 @@ record Field<C>(
         boolean isSame =
                 getter.apply(config).flatMap(values.parser()).equals(values.parser().apply(text));
         return isSame ? config : setter.apply(config, text);
+    }
+
+    private static SubscriptionGroupConfig createdAt(SubscriptionGroupConfig group, String millis) {
+        return group.toBuilder().start(GroupStart.createdAt(Long.parseLong(millis))).build();
     }
 
     static Values<Integer> number(int min, int max) {

@@ -53,7 +53,8 @@ final class MetadataFile {
     private static final Set<String> GROUP_MEMBERS =
             members(
                     SubscriptionGroupConfigJson.toJson(SubscriptionGroupConfig.named("any")),
-                    "subscriptionDataSet");
+                    "subscriptionDataSet",
+                    SubscriptionGroupConfigJson.START);
 
     private final String name;
     private final Consumer<String> warnings;

@@ -10,6 +10,7 @@ import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.PolicyType;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -137,15 +138,7 @@ final class YamlExport {
     private Map<String, Map<String, Object>> groups() {
         Map<String, Map<String, Object>> groups = new TreeMap<>();
         copies(it -> it.contents().groups())
-                .forEach(
-                        (name, copies) ->
-                                groups.put(
-                                        name,
-                                        members(
-                                                "group '" + name + "'",
-                                                copies,
-                                                Field.OF_GROUPS,
-                                                SubscriptionGroupConfig.named(name))));
+                .forEach((name, copies) -> groups.put(name, group(name, copies)));
         Map<String, Map<String, String>> modes = new TreeMap<>();
         for (Setting setting :
                 sets.stream()
@@ -163,6 +156,21 @@ final class YamlExport {
         modes.forEach(
                 (group, byTopic) -> groups.get(group).put(Declarations.CONSUME_MODES, byTopic));
         return groups;
+    }
+
+    private Map<String, Object> group(String name, List<SubscriptionGroupConfig> copies) {
+        Map<String, Object> members =
+                members(
+                        "group '" + name + "'",
+                        copies,
+                        Field.OF_GROUPS,
+                        SubscriptionGroupConfig.named(name));
+        copies.stream()
+                .map(SubscriptionGroupConfig::start)
+                .reduce(GroupStart::and)
+                .filter(it -> it.isKnown() && !it.hasBegun())
+                .ifPresent(it -> members.put(Field.CREATED, it.createdMillis()));
+        return members;
     }
 
     /** A setting in which the sets differ is left out, so that applying the file keeps it. */

@@ -3,9 +3,11 @@ package io.apogeemq.admin.operation;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +88,17 @@ public final class GroupEdit {
                         .orElse(fresh);
         return edit.apply(model.toBuilder())
                 .attributes(AttributeChanges.forCopy(model.attributes(), attributes))
+                .start(startForCopy(present.values()))
                 .build();
+    }
+
+    /** For a broker that lacks a group, from what the others have of it. */
+    private static GroupStart startForCopy(Collection<SubscriptionGroupConfig> present) {
+        return present.stream()
+                .map(SubscriptionGroupConfig::start)
+                .reduce(GroupStart::and)
+                .map(GroupStart::forCopy)
+                .orElse(GroupStart.NONE);
     }
 
     /**

@@ -141,6 +141,7 @@ public final class TopicSpread {
             var copy =
                     group.toBuilder()
                             .attributes(AttributeChanges.forCopy(group.attributes(), Map.of()))
+                            .start(group.start().forCopy())
                             .build();
             write(
                     "group '" + group.groupName() + "'",

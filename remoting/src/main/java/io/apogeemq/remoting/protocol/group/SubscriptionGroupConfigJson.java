@@ -1,6 +1,7 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.common.group.GroupRetryPolicy;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.group.SubscriptionGroupConfig.Subscription;
 import io.apogeemq.remoting.json.JsonBody;
@@ -9,6 +10,8 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The JSON form of a {@link SubscriptionGroupConfig}, on the wire and in subscriptionGroup.json.
@@ -17,6 +20,9 @@ import io.apogeemq.remoting.json.WireJson;
  * in 4.x, have the defaults of a new group.
  */
 public final class SubscriptionGroupConfigJson {
+
+    /** Our own member, which RocketMQ and earlier releases skip. */
+    public static final String START = "firstStart";
 
     private static final String EXPONENTIAL = "EXPONENTIAL";
 
@@ -63,7 +69,32 @@ public final class SubscriptionGroupConfigJson {
                         ? in.arrayOrEmpty("subscriptionDataSet")
                                 .toObjects(SubscriptionGroupConfigJson::readSubscription)
                         : defaults.subscriptionDataSet(),
-                in.objectOrEmpty("attributes").toTexts());
+                in.objectOrEmpty("attributes").toTexts(),
+                in.has(START) ? readStart(in) : defaults.start());
+    }
+
+    /** Reads the member {@link #START} of an object. */
+    public static GroupStart readStart(JsonObject in) {
+        JsonObject start = in.objectOrEmpty(START);
+        return new GroupStart(
+                start.longOr("created", 0),
+                start.longOr("began", 0),
+                start.longOr("end", 0),
+                Set.copyOf(start.arrayOrEmpty("topics").toStrings()));
+    }
+
+    /** Writes that member into an open object, unless there is nothing to tell. */
+    public static void writeStart(JsonOut out, GroupStart start) {
+        if (start.equals(GroupStart.NONE)) {
+            return;
+        }
+        out.name(START).beginObject().member("created", start.createdMillis());
+        if (start.hasBegun()) {
+            out.member("began", start.beganMillis())
+                    .member("end", start.endMillis())
+                    .strings("topics", new TreeSet<>(start.topics()));
+        }
+        out.endObject();
     }
 
     private static GroupRetryPolicy readPolicy(JsonObject in) {
@@ -103,6 +134,7 @@ public final class SubscriptionGroupConfigJson {
                 .member("notifyConsumerIdsChangedEnable", config.notifyConsumerIdsChangedEnable())
                 .member("retryMaxTimes", config.retryMaxTimes())
                 .member("retryQueueNums", config.retryQueueNums());
+        writeStart(out, config.start());
         if (!config.subscriptionDataSet().isEmpty()) {
             out.name("subscriptionDataSet").beginArray();
             config.subscriptionDataSet().forEach(value -> writeSubscription(out, value));
