@@ -15,15 +15,26 @@ class FindingsReferenceTest {
     /** The variant whose remedy the page shows, unless it is the kind's own. */
     private static final Map<Kind, String> USUAL_CASES =
             Map.of(
-                    Kind.NAMESERVERS_DISAGREE, ".brokers",
-                    Kind.NO_MASTER, ".elected",
-                    Kind.SLAVE_OUT_OF_SYNC, ".member",
-                    Kind.MESSAGES_LOST, ".end",
-                    Kind.NO_MEMBER, ".cluster",
-                    Kind.RETRY_LIMIT, ".own",
-                    Kind.MIGRATION_WAY, ".live",
-                    Kind.MIGRATION_STEP, ".rocksdb",
-                    Kind.SETTING_DIFFERS, ".ignored");
+                    Kind.NAMESERVERS_DISAGREE,
+                    ".brokers",
+                    Kind.NO_MASTER,
+                    ".elected",
+                    Kind.SLAVE_OUT_OF_SYNC,
+                    ".member",
+                    Kind.MESSAGES_LOST,
+                    ".end",
+                    Kind.NO_MEMBER,
+                    ".cluster",
+                    Kind.RETRY_LIMIT,
+                    ".own",
+                    Kind.MIGRATION_WAY,
+                    ".live",
+                    Kind.MIGRATION_STEP,
+                    ".rocksdb",
+                    Kind.SETTING_DIFFERS,
+                    ".ignored",
+                    Kind.SAFER_DEFAULT,
+                    ".full-disk");
 
     @Test
     void isWhatTheFindingsSay() throws IOException {

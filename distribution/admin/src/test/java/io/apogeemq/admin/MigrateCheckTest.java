@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +42,8 @@ class MigrateCheckTest {
     private volatile String attributes = "";
     private volatile String zone = "";
     private volatile List<String> order = List.of("a", "b");
+    private volatile String slaves = "";
+    private volatile String producer = "127.0.0.1";
     private volatile String second = address;
 
     @BeforeEach
@@ -48,9 +51,9 @@ class MigrateCheckTest {
         Supplier<String> brokers =
                 () ->
                         """
-                        {"brokerAddrTable":{"a":{"brokerAddrs":{0:"%s"},"brokerName":"a","zoneName":"%s","cluster":"C"},
+                        {"brokerAddrTable":{"a":{"brokerAddrs":{0:"%s"%s},"brokerName":"a","zoneName":"%s","cluster":"C"},
                         "b":{"brokerAddrs":{0:"%s"},"brokerName":"b","cluster":"C"}},"clusterAddrTable":{"C":["a","b"]}}"""
-                                .formatted(address, zone, second);
+                                .formatted(address, slaves, zone, second);
         Supplier<String> topics =
                 () ->
                         """
@@ -62,6 +65,13 @@ class MigrateCheckTest {
                         .on(
                                 RequestCode.GET_BROKER_CONFIG,
                                 answering(() -> settings.replace(' ', '\n')))
+                        .on(
+                                RequestCode.GET_ALL_PRODUCER_INFO,
+                                answering(
+                                        () ->
+                                                "{\"data\":{\"P\":[{\"remoteIP\":\"/"
+                                                        + producer
+                                                        + ":50000\"}]}}"))
                         .on(RequestCode.GET_ALL_TOPIC_CONFIG, answering(topics))
                         .on(
                                 RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
@@ -119,13 +129,77 @@ class MigrateCheckTest {
 
         CommandLineRun run = check("--output", "json");
 
-        List<String> found =
-                CommandLineRun.json(run)
-                        .arrayOrEmpty("findings")
-                        .toObjects(it -> it.requireObject("facts").requireString("case"));
-        assertEquals(
-                cases, found.stream().sorted().collect(Collectors.joining(" ")), run::toString);
+        assertEquals(cases, cases(run, false), run::toString);
         assertEquals(exitCode, run.exitCode(), run::toString);
+    }
+
+    private static String cases(CommandLineRun run, boolean areSaferDefaults) {
+        return CommandLineRun.json(run).arrayOrEmpty("findings").toObjects(it -> it).stream()
+                .filter(it -> it.requireString("kind").equals("safer-default") == areSaferDefaults)
+                .map(it -> it.requireObject("facts").requireString("case"))
+                .sorted()
+                .collect(Collectors.joining(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cleanFileForciblyEnable=true, 1, 10.0.0.7, addresses full-disk",
+        "cleanFileForciblyEnable=false, 1, 203.0.113.7, public",
+        "brokerId=0, 1, '[2001:db8::7]', public",
+        "aclEnable=true, 1, 203.0.113.7, ''",
+        "aclEnable=true enableControllerMode=true minInSyncReplicas=1, 3, 10.0.0.7, two-copies",
+        "aclEnable=true enableControllerMode=true minInSyncReplicas=1, 2, 10.0.0.7, ''"
+    })
+    void namesTheSaferDefaultsThatTheClusterWillMeet(
+            String more, int members, String client, String cases) {
+        settings = OF_4_9 + more;
+        producer = client;
+        slaves =
+                IntStream.range(1, members)
+                        .mapToObj(id -> "," + id + ":\"" + address + '"')
+                        .collect(Collectors.joining());
+
+        CommandLineRun run = check("--output", "json");
+
+        String expected =
+                Stream.of(
+                                (cases + " commands filters folders new-group store-path timers")
+                                        .strip()
+                                        .split(" "))
+                        .sorted()
+                        .collect(Collectors.joining(" "));
+        assertEquals(expected, cases(run, true), run::toString);
+    }
+
+    @Test
+    void nothingAdvisesCarryingApachesUnsafeDefaultsOver() {
+        settings = OF_4_9 + "cleanFileForciblyEnable=true timerMaxDelaySec=259200";
+
+        assertEquals("live", cases(check("--output", "json"), false));
+
+        String shared = "brokerName=a mappedFileSizeCommitLog=1073741824 messageDelayLevel=1s ";
+        settings += " brokerRole=ASYNC_MASTER brokerId=0 " + shared;
+        try (var ours = new ScriptedNameServer(RequestCode.GET_BROKER_CONFIG)) {
+            String slave =
+                    shared
+                            + "brokerClusterName=C brokerRole=SLAVE brokerId=1 cleanFileForciblyEnable= timerMaxDelaySec=3456000";
+            ours.answer(RequestCode.GET_BROKER_CONFIG, slave.replace(' ', '\n'));
+
+            CommandLineRun run =
+                    CommandLineRun.of(
+                            "migrate",
+                            "-n",
+                            address,
+                            "-f",
+                            address,
+                            "-t",
+                            ours.address(),
+                            "--dryRun",
+                            "--timeout",
+                            "0");
+
+            assertTrue(run.out().contains("ok: settings"), run::toString);
+        }
     }
 
     @Test

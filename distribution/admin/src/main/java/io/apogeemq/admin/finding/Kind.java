@@ -84,7 +84,8 @@ public enum Kind {
     MISSING_FEATURE,
     MIGRATION_WAY,
     MIGRATION_STEP,
-    SETTING_DIFFERS;
+    SETTING_DIFFERS,
+    SAFER_DEFAULT;
 
     /** The stable name in JSON and in the manual, such as {@code no-member}. */
     public String id() {

@@ -75,6 +75,7 @@ final class SettingChanges {
 
     private static void compare(ConfigKey key, String value, List<Advice> found) {
         if (key.problemWith(value).isEmpty()
+                && !SaferDefaults.isApaches(key.name(), value)
                 && !SettingValue.of(key.name(), value)
                         .equals(SettingValue.of(key.name(), key.defaultText()))) {
             found.add(

@@ -81,6 +81,15 @@ final class SettingsCheck {
                     && after != null
                     && !SettingValue.of(key, before).equals(SettingValue.of(key, after))
                     && !isLongerDelay(key, before, after)) {
+                if (SaferDefaults.areTheDefaults(key, before, after)
+                        || (Member.isApache(slave)
+                                && SaferDefaults.areTheDefaults(key, after, before))) {
+                    progress.say(
+                            "  changes: "
+                                    + key
+                                    + " gets the default of the new master; see migrateCheck");
+                    continue;
+                }
                 differing.put(key, before);
                 String verdict = accepted.contains(key) ? "accepted" : "differs";
                 progress.say(
