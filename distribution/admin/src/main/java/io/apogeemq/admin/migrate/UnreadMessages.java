@@ -81,7 +81,14 @@ final class UnreadMessages {
             }
         }
         findInLightQueues();
-        for (TopicConfig config : new TreeMap<>(contents.topics()).values()) {
+        Map<String, TopicConfig> listed = contents.topics();
+        SortedMap<String, TopicConfig> topics = new TreeMap<>(listed);
+        if (!broker.isMaster()) { // it copies the table of topics later than the log
+            admin.topics()
+                    .names()
+                    .forEach(it -> topics.putIfAbsent(it, TopicConfig.of(it, 1, 1, 0)));
+        }
+        for (TopicConfig config : topics.values()) {
             String topic = config.topicName();
             boolean isSystem = system.contains(topic);
             if (topic.equals(PROXY_TOPIC) || (isSystem && !system.mayBeUsedByApplications(topic))) {
@@ -93,7 +100,7 @@ final class UnreadMessages {
                     && GroupName.ofRetryOrDeadLetterTopic(topic).isEmpty()) {
                 ofTopic("topic", topic, 1, "topic '" + topic + "' still takes messages");
             } else {
-                findIn(config);
+                findIn(config, listed.containsKey(topic));
             }
         }
         unseen.forEach(
@@ -176,14 +183,19 @@ final class UnreadMessages {
         return readers;
     }
 
-    private void findIn(TopicConfig config) {
+    private void findIn(TopicConfig config, boolean isListed) {
         String topic = config.topicName();
         int queues = config.readQueueNums();
         for (var offsets : broker.readersOf(topic).values()) {
             queues = offsets.isEmpty() ? queues : Math.max(queues, offsets.lastKey() + 1);
         }
         var ranges =
-                QueueRanges.stored(contents, broker.name(), topic, queues, contents.queues(topic));
+                QueueRanges.stored(
+                        contents,
+                        broker.name(),
+                        topic,
+                        queues,
+                        isListed ? contents.queues(topic) : Map.of());
         long stored = QueueRanges.unread(ranges, any -> null);
         if (stored == 0) {
             return;
@@ -191,7 +203,7 @@ final class UnreadMessages {
         hasMessages = true;
         int needed = ranges.lastKey().queueId() + 1;
         String hint =
-                needed > config.readQueueNums()
+                isListed && needed > config.readQueueNums()
                         ? "; consumers see them all only if the topic has " + needed + " queues"
                         : "";
         Set<String> readers = readersOf(topic);

@@ -60,6 +60,7 @@ class LeavingApacheTest {
     private final ScriptedNameServer nodes =
             new ScriptedNameServer(
                     RequestCode.REGISTER_BROKER,
+                    RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
                     RequestCode.GET_ROUTEINFO_BY_TOPIC,
                     RequestCode.GET_BROKER_CONFIG);
     private final AdminClient admin = AdminClient.connect(nodes.address());
