@@ -1,3 +1,4 @@
+@import io.apogeemq.common.message.CarriedFrom
 @import io.apogeemq.console.deadletter.DeadLetterPages
 @import io.apogeemq.console.deadletter.RedrivePages
 @import io.apogeemq.console.deadletter.Selection
@@ -102,7 +103,7 @@
                 </td>
               @endif
               <th scope="row" class="mono"><a href="${row.url()}">${row.msgId()}</a><span class="below muted">${row.brokerName()}, ${ui.t("message.atOffset", Long.toString(row.queueOffset()))}</span></th>
-              <td>@template.ui.time(ui = ui, millis = row.storeTimestamp(), relative = true)</td>
+              <td>@template.ui.time(ui = ui, millis = CarriedFrom.deadSince(row.properties(), row.storeTimestamp()), relative = true)</td>
               <td>${letter.originTopic()}</td>
               @if(ui.policy().showsContent())
                 <td class="mono">${row.keys().orElse("")}</td>

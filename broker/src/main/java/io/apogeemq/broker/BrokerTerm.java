@@ -279,10 +279,12 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             lite = new LiteFeature(core, pulls);
             var pops = new PopFeature(core, delays, flow, pulls, lite, broadcasts);
             subscriptions.settleWith(delays, pops::retryTopicForRedrive);
-            var letters = new DeadLetterFeature(core).table();
+            var deadLetters = new DeadLetterFeature(core);
+            var letters = deadLetters.table();
             var copyJobs = new CopyJobFeature(core, delays, pops, letters);
             var retention = new RetentionFeature(core, copyJobs);
             new LongRetentions(core, archive, retention.retentions());
+            deadLetters.carryWith(delays, transactions, copyJobs::heldFrom);
             new GrowthFeature(core);
             var lookup = new LookupFeature(core, delays, transactions, pops, letters);
             new QueryFeature(host, state, this::masterAtThisSite, lookup::delayed);

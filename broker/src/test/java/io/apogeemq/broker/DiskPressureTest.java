@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
-import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
@@ -200,24 +199,6 @@ class DiskPressureTest {
 
         assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, refused.code());
         await().until(() -> broker.status().get("apogee.logHeldBy").contains("timers"));
-    }
-
-    @Test
-    void warnsOfDeadLettersThatGoBeforeTheirTime() {
-        for (int i = 0; i < 3; i++) {
-            addDeadLetter();
-        }
-        try (CapturedLog log = new CapturedLog()) {
-            replaceWholeLog();
-
-            await().until(
-                            () ->
-                                    log.warnings().stream()
-                                            .anyMatch(
-                                                    line ->
-                                                            line.endsWith(
-                                                                    "group=billing count=3")));
-        }
     }
 
     @Test

@@ -449,6 +449,11 @@ public final class MessageStore
         return parts.wholeQueues.minOffset(topic, queueId);
     }
 
+    /** Hides the first messages of a queue, which copies replace, until the store is closed; 0 shows them again. */
+    public void replaceBelow(String topic, int queueId, long queueOffset) {
+        parts.opened.queues().find(topic, queueId).ifPresent(it -> it.replaceBelow(queueOffset));
+    }
+
     @Override
     public long logMinOffset(String topic, int queueId) {
         return parts.wholeQueues.logBegins(topic, queueId);

@@ -16,6 +16,7 @@ import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.group.ClientGroup;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.CarriedFrom;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.TagHash;
 import io.apogeemq.common.topic.LightQueueName;
@@ -309,7 +310,11 @@ final class MessageHistories {
             String group = ownerOf(record);
             int retry = record.reconsumeTimes();
             if (TopicName.isDeadLetter(record.topic())) {
-                add(MessageEvent.of(Kind.DEAD_LETTER, record.storeTimestamp(), group));
+                add(
+                        MessageEvent.of(
+                                Kind.DEAD_LETTER,
+                                CarriedFrom.deadSince(record.properties(), record.storeTimestamp()),
+                                group));
             } else if (retry > 0 && previous.filter(it -> it.reconsumeTimes() == retry).isEmpty()) {
                 RetryRules rules = core.groups().retries();
                 int limit =

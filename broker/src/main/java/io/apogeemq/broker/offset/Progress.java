@@ -4,6 +4,7 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.read.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,12 @@ public final class Progress {
 
         default boolean isAside(String group, String topic, int queueId, long offset) {
             return false;
+        }
+
+        /** A group's filter for a queue, without the copies of what the group has consumed there. Hot. */
+        default EntryFilter withoutRepeats(
+                String group, String topic, int queueId, EntryFilter wanted) {
+            return wanted;
         }
 
         /** Where groups stand in other queues that lead to the messages of a topic. */
@@ -106,6 +113,20 @@ public final class Progress {
     /** Whether a group has passed a message that is kept for one of its members. */
     public boolean isAside(String group, String topic, int queueId, long offset) {
         return keepers.stream().anyMatch(it -> it.isAside(group, topic, queueId, offset));
+    }
+
+    /** See {@link Keeper#withoutRepeats}. Hot. */
+    public EntryFilter withoutRepeats(String group, String topic, int queueId, EntryFilter wanted) {
+        EntryFilter filter = wanted;
+        for (int i = 0; i < keepers.size(); i++) {
+            filter = keepers.get(i).withoutRepeats(group, topic, queueId, filter);
+        }
+        return filter;
+    }
+
+    /** See {@link ConsumerOffsets#resets}. Any thread, also an io thread. */
+    public long resets(String group, String topic, int queueId) {
+        return offsets.resets(group, topic, queueId);
     }
 
     /** The groups that may have progress. */

@@ -7,6 +7,7 @@ import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.history.DeliveryNotes;
 import io.apogeemq.broker.offset.FirstOffsets;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.pull.UnorderedReads;
 import io.apogeemq.broker.subscription.Sieve;
@@ -70,6 +71,7 @@ final class PopProcessor implements RequestProcessor {
     private final BrokerStats stats;
     private final DeliveryNotes notes;
     private final FirstOffsets firsts;
+    private final Progress progress;
     private final MessageStore store;
     private final Executor coldRead;
     private final String brokerName;
@@ -92,6 +94,7 @@ final class PopProcessor implements RequestProcessor {
         this.stats = core.stats().counters();
         this.notes = core.notes();
         this.firsts = core.offsets().firstOffsets();
+        this.progress = core.progress();
         this.store = core.host().store();
         this.coldRead = core.host().coldRead();
         this.brokerName = core.host().identity().brokerName();
@@ -196,6 +199,7 @@ final class PopProcessor implements RequestProcessor {
                             mayBlock);
             round.noteIn(notes, reply());
             round.beginBy(firsts);
+            round.passRepeatsBy(progress);
             topic.notePop(now, ask.order());
             Sieves sieves = parts.gate().sieves();
             try (Sieve sieve = sieves.ofPopOrNull(header, reply().connection())) {

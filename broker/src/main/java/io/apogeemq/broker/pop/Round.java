@@ -5,6 +5,7 @@ import io.apogeemq.broker.history.DeliveryNotes;
 import io.apogeemq.broker.history.Note;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.FirstOffsets;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.subscription.Sieve;
 import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.common.message.RecordLayout;
@@ -60,6 +61,7 @@ final class Round {
     private RuntimeException failure; // null unless a queue has failed
     private boolean isFetching; // of the last queue in order
     private boolean hasLeftUrgent;
+    private Progress progress; // null: copies of dead letters are not passed over
 
     /** @param maxNew how many more leases the limits allow */
     Round(
@@ -87,6 +89,10 @@ final class Round {
 
     void beginBy(FirstOffsets firsts) {
         this.firsts = firsts;
+    }
+
+    void passRepeatsBy(Progress progress) {
+        this.progress = progress;
     }
 
     void noteIn(DeliveryNotes notes, Reply client) {
@@ -367,6 +373,9 @@ final class Round {
         Sieve through = isOfRetries ? sieveOfRetriesOrNull() : sieve;
         EntryFilter filter =
                 through == null ? ask.filter() : isOfRetries ? EntryFilter.ALL : through.filter();
+        if (progress != null) {
+            filter = progress.withoutRepeats(ask.group(), queue.topic(), queue.queueId(), filter);
+        }
         var read =
                 new ReadRequest(
                         queue.topic(), queue.queueId(), from, messages, bytes, queue.ownOf(filter));

@@ -10,6 +10,7 @@ import io.apogeemq.broker.group.AskedSubscriptions;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.offset.ReaderRules;
 import io.apogeemq.broker.pull.PullRefused.Forbidder;
 import io.apogeemq.broker.subscription.Sieves;
@@ -54,10 +55,12 @@ public final class PullChecks {
     private final Sieves sieves;
     private final AskedSubscriptions asked;
     private final AbsentMembers absent;
+    private final Progress progress;
 
     PullChecks(Core core, Sieves sieves, AskedSubscriptions asked, Supplier<PullConfig> config) {
         this.asked = asked;
         this.absent = core.groups().absent();
+        this.progress = core.progress();
         this.sieves = sieves;
         this.identity = core.host().identity();
         this.config = config;
@@ -130,6 +133,15 @@ public final class PullChecks {
                 isLite,
                 isOfApachesTool,
                 hasWaited);
+    }
+
+    /** The read of a pull, without the copies of what its group has consumed. Hot. */
+    ReadRequest withoutRepeats(Pull pull) {
+        ReadRequest read = pull.read();
+        EntryFilter filter =
+                progress.withoutRepeats(
+                        pull.header().consumerGroup(), read.topic(), read.queueId(), read.filter());
+        return (filter == read.filter() ? pull : pull.with(read.queueOffset(), filter)).visible();
     }
 
     private ReadRequest readOf(

@@ -211,7 +211,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private QueueRead readStore(Pull pull, boolean mayBlock) {
-        ReadRequest read = pull.visible();
+        ReadRequest read = checks.withoutRepeats(pull);
         Connection reader = pull.reply().connection();
         long from = read.queueOffset();
         Sieve sieve = checks.sieves().ofPullOrNull(pull.header(), reader);
@@ -222,7 +222,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         QueueRead result =
                 sieve == null
                         ? store.queues().readPastLoss(read, mayBlock)
-                        : sieve.read(pull.with(from, sieve.filter()).visible(), mayBlock);
+                        : sieve.read(
+                                checks.withoutRepeats(pull.with(from, sieve.filter())), mayBlock);
         checks.sieves().onRead(pull.header(), reader, from, result.behind(from));
         if (result instanceof QueueRead.Passed none) {
             offsets.recordPassed(

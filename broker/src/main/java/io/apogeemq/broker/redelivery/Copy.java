@@ -26,14 +26,18 @@ public record Copy(
 
     /** A copy to another queue without other changes. */
     public static Copy of(SourceRecord source, String topic, int queueId) {
-        return new Copy(
-                source,
-                topic,
-                queueId,
-                source.sysFlag() & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6),
-                source.reconsumeTimes(),
-                PropertyRoom.trimmed(
-                        source.encodedProperties())); // RocketMQ keeps no room for a checksum
+        Copy copy =
+                new Copy(
+                        source,
+                        topic,
+                        queueId,
+                        source.sysFlag() & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6),
+                        source.reconsumeTimes(),
+                        PropertyRoom.trimmed(
+                                source.encodedProperties())); // RocketMQ keeps no room for a
+        // checksum
+        // That mark is only true of the record that has it.
+        return source.isCopy() ? copy.without(PropertyKeys.CARRIED_FROM) : copy;
     }
 
     /** A copy to the queue that the message was sent to; empty if its properties name none. */

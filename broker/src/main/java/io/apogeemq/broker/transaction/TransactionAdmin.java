@@ -31,9 +31,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +64,8 @@ public final class TransactionAdmin {
     /** So that a given-up transaction is resumed once. */
     private final ReentrantLock resumeLock = new ReentrantLock(); // admin threads wait for the disk
 
+    private long resumedBelow; // physical offset; guarded by resumeLock
+
     TransactionAdmin(
             HalfMessages halves,
             HalfReader reader,
@@ -72,6 +77,7 @@ public final class TransactionAdmin {
         this.copier = copier;
         this.store = store;
         this.ackPolicy = ackPolicy;
+        this.resumedBelow = store.offsets().max();
     }
 
     /** Handles LIST_TRANSACTIONS (30003). */
@@ -190,7 +196,34 @@ public final class TransactionAdmin {
         ackPolicy.acknowledge(store.offsets().max(), true, reply, AckPolicy.Answers.PLAIN);
     }
 
+    /**
+     * Passes on those of some given-up transactions that were resumed; no other is resumed until {@code use} returns. Does
+     * nothing if it would have to wait.
+     */
+    public void whileNoneIsResumed(List<SourceRecord> givenUp, Consumer<Set<SourceRecord>> use) {
+        if (!resumeLock.tryLock()) {
+            return;
+        }
+        try {
+            if (store.offsets().dispatched() >= resumedBelow) {
+                use.accept(
+                        givenUp.stream()
+                                .filter(it -> reader.hasCopyIn(TopicName.TRANSACTION_HALF, it))
+                                .collect(Collectors.toSet()));
+            }
+        } finally {
+            resumeLock.unlock();
+        }
+    }
+
     private void resumeOnce(SourceRecord givenUp) {
+        if (givenUp.queueOffset() < store.minOffset(givenUp.topic(), givenUp.queueId())) {
+            throw new RequestRefused(
+                    ResponseCode.ILLEGAL_OPERATION,
+                    "the transaction has expired, or was copied out of an old log file: 'mqadmin queryMsgByUniqueKey -t "
+                            + givenUp.topic()
+                            + "' shows its present id");
+        }
         if (isResumed(givenUp)) {
             throw new RequestRefused(
                     ResponseCode.ILLEGAL_OPERATION, "the transaction was already resumed");
@@ -201,6 +234,7 @@ public final class TransactionAdmin {
         if (!receipt.isStored()) {
             throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
         }
+        resumedBelow = receipt.endOffset();
         halves.add(receipt.queueOffset());
     }
 

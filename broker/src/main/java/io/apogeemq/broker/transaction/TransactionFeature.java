@@ -68,6 +68,11 @@ public final class TransactionFeature {
         return transactions.orElseThrow().open();
     }
 
+    /** Only a master has it. */
+    public TransactionAdmin admin() {
+        return transactions.orElseThrow().admin();
+    }
+
     /** Reads the open transactions of a master; may wait for the disk. */
     public Optional<OpenHalves> count() {
         return transactions.map(Transactions::count);

@@ -3,6 +3,7 @@ package io.apogeemq.client.admin;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.CarriedFrom;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
@@ -132,7 +133,7 @@ public final class DeadLetters {
                     filter,
                     letter -> !isWanted.test(letter) || (all.add(letter) && all.size() < full));
         }
-        all.sort(Comparator.comparingLong(located -> located.message().storeTimestamp()));
+        all.sort(Comparator.comparingLong(located -> CarriedFrom.deadSince(located.message())));
         return List.copyOf(all.subList(0, Math.min(maxMessages, all.size())));
     }
 
@@ -172,7 +173,11 @@ public final class DeadLetters {
         return reader;
     }
 
-    /** @param wantsMore takes a dead letter, and says whether it wants the next one */
+    /**
+     * Reads to the end of the queue, since a letter that was carried forward lies behind younger ones.
+     *
+     * @param wantsMore takes a dead letter, and says whether it wants the next one
+     */
     private static void read(
             TopicReader reader,
             MessageQueue queue,
@@ -185,12 +190,11 @@ public final class DeadLetters {
                         : reader.minOffset(queue),
                 reader.maxOffset(queue),
                 message ->
-                        filter.matches(
+                        !filter.matches(
                                         message.properties(),
                                         message.offsetMsgId(),
                                         message.storeTimestamp())
-                                ? wantsMore.test(new LocatedMessage(queue.brokerName(), message))
-                                : message.storeTimestamp() <= filter.endMillis());
+                                || wantsMore.test(new LocatedMessage(queue.brokerName(), message)));
     }
 
     /** The dead letters of a group on one broker; empty if it keeps no states, as RocketMQ's. */

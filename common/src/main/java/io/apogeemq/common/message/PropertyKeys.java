@@ -78,6 +78,9 @@ public final class PropertyKeys {
     /** Marks a copy that {@code mqadmin salvage} has made, with the offset id of its original; ApogeeMQ only. */
     public static final String SALVAGED_FROM = "SALVAGED_FROM";
 
+    /** See {@link CarriedFrom}; ApogeeMQ only. */
+    public static final String CARRIED_FROM = "CARRIED_FROM";
+
     // original destination of a message that is parked in another topic
     public static final String REAL_TOPIC = "REAL_TOPIC";
     public static final String REAL_QUEUE_ID = "REAL_QID";
@@ -202,6 +205,7 @@ public final class PropertyKeys {
             row(REDRIVEN_FROM, BATCHED);
             row(REDRIVEN_MESSAGE_ID, BATCHED);
             row(SALVAGED_FROM, STRIPPED, BATCHED);
+            row(CARRIED_FROM, STRIPPED, BATCHED);
             row(REAL_TOPIC, BATCHED, NOT_REDRIVEN);
             row(REAL_QUEUE_ID, BATCHED, NOT_REDRIVEN);
             row(FORWARD_QUEUE_ID);

@@ -74,7 +74,7 @@ class OldLogTest {
             %DLQ% %RETRY% _REPLY_TOPIC rmq_sys_ rmq_sys_REDRIVE rmq_sys_REVIVE_LOG_ rmq_sys_SYNC_BROKER_MEMBER_
             BenchmarkTest CHECKPOINT_TOPIC OFFSET_MOVED_EVENT SELF_TEST_TOPIC TBW102 RMQ_SYS_TRACE_TOPIC
             RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC TRANS_CHECK_MAX_TIME_TOPIC
-            broadcast-clients broadcasting-groups consume-modes copyHolds different-subscriptions
+            broadcast-clients broadcasting-groups carried-letters consume-modes copyHolds different-subscriptions
             foreignObjects growth-plans released set-aside sites standby topic-deletions users
             """
                             .split("\\s+"));

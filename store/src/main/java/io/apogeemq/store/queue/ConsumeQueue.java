@@ -60,6 +60,7 @@ public sealed class ConsumeQueue permits BatchQueue {
     private volatile long minFor; // written under lock, after minOffset
     private volatile long maxOffset; // written under lock, after the entry
     private volatile long expiredBelow; // written by: retention
+    private volatile long replacedBelow; // written by: the store's user
     private volatile TailBuffer tail; // written under lock
     private volatile boolean deleted; // written under lock
     private long
@@ -153,7 +154,7 @@ public sealed class ConsumeQueue permits BatchQueue {
 
     /** Offset of the first entry that readers get: the log has its message, which has not expired. */
     public long firstReadable() {
-        return Math.max(minOffset(), expiredBelow);
+        return Math.max(minOffset(), Math.max(expiredBelow, replacedBelow));
     }
 
     /** Whether the queue was started above 0, and the log still has its first message. Reads a file. */
@@ -180,6 +181,15 @@ public sealed class ConsumeQueue permits BatchQueue {
     /** Hides the entries below an offset from readers, until the store is closed. */
     public void expireBelow(long queueOffset) {
         expiredBelow = queueOffset;
+    }
+
+    public long replacedBelow() {
+        return replacedBelow;
+    }
+
+    /** As {@link #expireBelow}, for entries whose messages have copies further on. */
+    public void replaceBelow(long queueOffset) {
+        replacedBelow = Math.min(queueOffset, maxOffset);
     }
 
     private void correctMinOffset(long logMin) {

@@ -526,14 +526,14 @@ public final class MessageReader {
         return packed.message(record, 0);
     }
 
-    /** Whether a message is older than the retention of its topic. An old dead letter is still found. */
+    /** Whether a message is replaced by a copy, or older than the retention of its topic. An old dead letter is still found. */
     public boolean hasExpired(RecordScanner record) {
         String topic = record.topic();
         long end = record.queueOffset() + record.messages();
-        return !TopicName.isDeadLetter(topic)
-                && queues.find(topic, record.queueId())
-                        .filter(queue -> end <= queue.expiredBelow())
-                        .isPresent();
+        boolean mayExpire = !TopicName.isDeadLetter(topic);
+        return queues.find(topic, record.queueId())
+                .filter(it -> end <= it.replacedBelow() || (mayExpire && end <= it.expiredBelow()))
+                .isPresent();
     }
 
     /** Whether the entry that a record names points to it. */

@@ -5,23 +5,16 @@ import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.MessageReader;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Expires dead letters by their own age: on a quiet broker their log file stays for ever. Warns
- * when a full disk takes them earlier, since nobody has processed them.
+ * Expires dead letters by their own age: on a quiet broker their log file stays for ever.
  *
  * <p>Nothing is stored: the start of each queue follows from the time.
  *
  * <p>Threads: {@code retention}.
  */
 public final class DeadLetterRetention {
-    private static final Logger log = LoggerFactory.getLogger(DeadLetterRetention.class);
-
     private final ConsumeQueueTable queues;
     private final MessageReader reader;
     private long expiredBeforeMillis;
@@ -43,27 +36,6 @@ public final class DeadLetterRetention {
             }
         }
         expiredBeforeMillis = beforeMillis;
-    }
-
-    /** Where each queue begins, for {@link #warnOfLossSince}. */
-    Map<ConsumeQueue, Long> starts() {
-        Map<ConsumeQueue, Long> starts = new LinkedHashMap<>();
-        deadLetterQueues().forEach(queue -> starts.put(queue, queue.firstReadable()));
-        return starts;
-    }
-
-    void warnOfLossSince(Map<ConsumeQueue, Long> starts) {
-        starts.forEach(
-                (queue, start) -> {
-                    long lost = queue.firstReadable() - start;
-                    if (lost > 0) {
-                        log.warn(
-                                "dead letters were deleted before fileReservedTime because the disk is"
-                                        + " nearly full, give the broker more space group={} count={}",
-                                queue.topic().substring(TopicName.DEAD_LETTER_PREFIX.length()),
-                                lost);
-                    }
-                });
     }
 
     private List<ConsumeQueue> deadLetterQueues() {

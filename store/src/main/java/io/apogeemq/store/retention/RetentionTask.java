@@ -12,7 +12,6 @@ import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.file.LogHolders;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.Neighbours;
-import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.time.TimeSteps;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -664,9 +663,7 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private void delete(RetentionPlan.Removal removal) throws IOException {
-        Map<ConsumeQueue, Long> before = removal.why().isEarly() ? deadLetters.starts() : Map.of();
         MappedFile file = commitLog.deleteFirst();
-        deadLetters.warnOfLossSince(before);
         Long last = lastTimestamps.remove(file.firstOffset());
         log.info(
                 "log file deleted file={} why={} lastMessage={}",

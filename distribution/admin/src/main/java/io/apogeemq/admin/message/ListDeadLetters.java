@@ -13,6 +13,7 @@ import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.DeadLetterCount;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.message.CarriedFrom;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonBody;
@@ -226,7 +227,10 @@ public final class ListDeadLetters {
             Function<LocatedMessage, Optional<LetterState>> stateOf) {
         TextTable.of(shown)
                 .column("#Message ID", 32, it -> it.message().msgId())
-                .column("#Dead Since", 19, it -> TimeText.seconds(it.message().storeTimestamp()))
+                .column(
+                        "#Dead Since",
+                        19,
+                        it -> TimeText.seconds(CarriedFrom.deadSince(it.message())))
                 .column(
                         "#Origin Topic",
                         20,

@@ -122,7 +122,7 @@ public final class DeadLetterPages {
                                 filter.matches(
                                         it.properties(), it.offsetMsgId(), it.storeTimestamp()),
                         selection.from(),
-                        selection.to(),
+                        "", // a letter that was carried forward lies behind younger ones
                         query.before(),
                         query.limit());
         States states = States.read(admin, letters.brokers(selection.group()), selection.group());

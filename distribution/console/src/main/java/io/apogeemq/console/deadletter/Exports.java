@@ -4,6 +4,7 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.common.message.CarriedFrom;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.console.api.Doc;
@@ -104,7 +105,7 @@ final class Exports {
         csv.row(
                 message.msgId(),
                 message.offsetMsgId(),
-                TimeText.iso(message.storeTimestamp()),
+                TimeText.iso(CarriedFrom.deadSince(message)),
                 DeadLetterFilter.originTopic(message.properties()),
                 message.reconsumeTimes(),
                 letter.brokerName(),

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.protocol.redrive;
 
+import io.apogeemq.common.message.CarriedFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -42,8 +43,9 @@ public record DeadLetterFilter(
      * @param offsetId its offset id
      */
     public boolean matches(MessageProperties properties, String offsetId, long storeMillis) {
-        return storeMillis >= beginMillis
-                && storeMillis <= endMillis
+        long deadSince = CarriedFrom.deadSince(properties, storeMillis);
+        return deadSince >= beginMillis
+                && deadSince <= endMillis
                 && (ids.isEmpty()
                         || ids.contains(offsetId)
                         || ids.contains(properties.getOr(PropertyKeys.UNIQUE_KEY, offsetId)))

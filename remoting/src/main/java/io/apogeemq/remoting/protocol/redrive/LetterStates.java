@@ -67,6 +67,15 @@ public final class LetterStates {
         return index < ends.length ? states[index] : LetterState.OPEN;
     }
 
+    /** The offset of the first open letter from this one on. */
+    public long firstOpen(long from) {
+        long at = from;
+        for (int i = indexOf(from); i < ends.length && states[i] != LetterState.OPEN; i++) {
+            at = ends[i];
+        }
+        return at;
+    }
+
     private int indexOf(long queueOffset) {
         int found = Arrays.binarySearch(ends, queueOffset);
         return found >= 0 ? found + 1 : -found - 1;
