@@ -297,6 +297,9 @@ class PackedTopicTest {
                                                                 .put("TAGS", "t" + n % 3)
                                                                 .put("n", "" + n)
                                                                 .put("DELAY", "1")
+                                                                .put(
+                                                                        "REAL_TOPIC",
+                                                                        "A") // so the delay is over
                                                                 .put("KEYS", "k" + n)
                                                                 .build()))
                         .toList());

@@ -35,6 +35,11 @@ record Known(String row, String step, String apache, String ours) {
                             "",
                             "(CLUSTER|MSG_REGION|TRACE_ON)=.*"),
                     new Known(
+                            "A batch with a message that has a delay, a delivery time or `TRAN_MSG`",
+                            "send a batch with (DELAY=1|TIMER_DELAY_SEC=9|TRAN_MSG=true)",
+                            "0",
+                            "13"),
+                    new Known(
                             "An empty body, a delay that is no number, or a missing header field",
                             "send (an empty body|a delay level that is no number|without \\w+)",
                             "1",
