@@ -25,7 +25,7 @@ public final class UnreadHold {
 
     /** @param from physical offset of the oldest message that somebody may wait for */
     public record Unread(long from, LogHolders ofOldestFile) {
-        static final Unread UNKNOWN = new Unread(0, LogHolders.NONE);
+        public static final Unread UNKNOWN = new Unread(0, LogHolders.NONE);
     }
 
     /**

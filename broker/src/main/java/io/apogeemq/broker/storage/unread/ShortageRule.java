@@ -1,5 +1,6 @@
 package io.apogeemq.broker.storage.unread;
 
+import java.io.UncheckedIOException;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.DiskRefusals;
 import io.apogeemq.broker.storage.unread.UnreadCensus.Count;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 final class ShortageRule implements UnreadHold.Readers {
 
     private static final Logger log = LoggerFactory.getLogger(ShortageRule.class);
-    private static final int NAMES_SHOWN = 3;
+    private static final String TASK = "unread-messages";
+private static final int NAMES_SHOWN = 3;
     private static final int MAX_CLIENTS = 1000;
 
     /** A count is used for so many times as long as it took, so that millions of light queues don't occupy a core. */
@@ -41,8 +43,8 @@ final class ShortageRule implements UnreadHold.Readers {
     private final UnreadCensus census;
     private final DiskRefusals refusals;
     private final FloodWatch floods = new FloodWatch();
-    private Count count;
-    private Map<String, FloodWatch.Traffic> traffic; // of the same moment
+    private Count count = new Count(List.of(), 0);
+private Map<String, FloodWatch.Traffic> traffic = Map.of(); // of the same moment
     private long recountNanos;
     private volatile boolean isStale = true;
 
@@ -62,7 +64,17 @@ final class ShortageRule implements UnreadHold.Readers {
 
     @Override
     public UnreadHold.Unread look() {
-        long began = clock.nanoTime();
+try {
+UnreadHold.Unread found = find();
+store.failingTasks().succeeded(TASK);
+return found;
+} catch (UncheckedIOException e) { // expired files must still go, and a full disk must refuse
+store.failingTasks().failed(TASK, e);
+return UnreadHold.Unread.UNKNOWN;
+}
+}
+
+private UnreadHold.Unread find() { long began = clock.nanoTime();
         if (isStale || began - recountNanos >= 0) {
             isStale = false;
             count = census.count();
@@ -113,7 +125,7 @@ final class ShortageRule implements UnreadHold.Readers {
     @Override
     public void onCheck(Optional<UnreadHold.Shortage> found) {
         Set<String> before = refusals.topics();
-        if (found.isEmpty() || count == null) {
+        if (found.isEmpty()) {
             floods.end();
             refusals.end();
         } else {
