@@ -1,6 +1,5 @@
 package io.apogeemq.broker.storage.unread;
 
-import java.io.UncheckedIOException;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.DiskRefusals;
 import io.apogeemq.broker.storage.unread.UnreadCensus.Count;
@@ -11,6 +10,7 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.LogHolders;
 import io.apogeemq.store.retention.RetentionConfig;
 import io.apogeemq.store.retention.UnreadHold;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ final class ShortageRule implements UnreadHold.Readers {
 
     private static final Logger log = LoggerFactory.getLogger(ShortageRule.class);
     private static final String TASK = "unread-messages";
-private static final int NAMES_SHOWN = 3;
+    private static final int NAMES_SHOWN = 3;
     private static final int MAX_CLIENTS = 1000;
 
     /** A count is used for so many times as long as it took, so that millions of light queues don't occupy a core. */
@@ -44,7 +44,7 @@ private static final int NAMES_SHOWN = 3;
     private final DiskRefusals refusals;
     private final FloodWatch floods = new FloodWatch();
     private Count count = new Count(List.of(), 0);
-private Map<String, FloodWatch.Traffic> traffic = Map.of(); // of the same moment
+    private Map<String, FloodWatch.Traffic> traffic = Map.of(); // of the same moment
     private long recountNanos;
     private volatile boolean isStale = true;
 
@@ -64,17 +64,20 @@ private Map<String, FloodWatch.Traffic> traffic = Map.of(); // of the same momen
 
     @Override
     public UnreadHold.Unread look() {
-try {
-UnreadHold.Unread found = find();
-store.failingTasks().succeeded(TASK);
-return found;
-} catch (UncheckedIOException e) { // expired files must still go, and a full disk must refuse
-store.failingTasks().failed(TASK, e);
-return UnreadHold.Unread.UNKNOWN;
-}
-}
+        try {
+            UnreadHold.Unread found = find();
+            store.failingTasks().succeeded(TASK);
+            return found;
+        } catch (
+                UncheckedIOException
+                        e) { // expired files must still go, and a full disk must refuse
+            store.failingTasks().failed(TASK, e);
+            return UnreadHold.Unread.UNKNOWN;
+        }
+    }
 
-private UnreadHold.Unread find() { long began = clock.nanoTime();
+    private UnreadHold.Unread find() {
+        long began = clock.nanoTime();
         if (isStale || began - recountNanos >= 0) {
             isStale = false;
             count = census.count();
