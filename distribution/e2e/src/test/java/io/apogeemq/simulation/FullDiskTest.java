@@ -150,7 +150,8 @@ class FullDiskTest extends ScriptedSites {
 
     @Test
     void aDeletedTopicHoldsNothing() {
-        assertEndsTheHold(any -> east.admin("deleteTopic -c Cluster -t " + ORDERS));
+        assertEndsTheHold(
+                any -> east.admin("deleteTopic --dropUnconsumed -c Cluster -t " + ORDERS));
     }
 
     @Test
