@@ -10,11 +10,14 @@ import io.apogeemq.remoting.protocol.redrive.LetterState;
 import io.apogeemq.remoting.protocol.redrive.LetterStates;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.QueueCursor;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -25,7 +28,7 @@ import java.util.Set;
  * <p>Threads: the thread {@code timer}.
  */
 final class CarriedLetterUpkeep implements TimedWork {
-    private static final long INTERVAL_MILLIS = 1000;
+    static final long INTERVAL_MILLIS = 1000;
 
     /** Letters from one queue offset to below another, with the time of the oldest copy that has not expired. */
     private record Part(long from, long end, long oldestMillis) {}
@@ -43,6 +46,7 @@ final class CarriedLetterUpkeep implements TimedWork {
     private final CarriedLetterTable table;
     private final LetterReaders readers;
     private final Map<LetterPlace, Copies> known = new HashMap<>();
+    private final Queue<LetterPlace> round = new ArrayDeque<>(); // the queues still to visit
 
     CarriedLetterUpkeep(Core core, LetterCarrier.Parts parts) {
         this.core = core;
@@ -55,25 +59,29 @@ final class CarriedLetterUpkeep implements TimedWork {
 
     @Override
     public long run() {
-        List<LetterPlace> places = new ArrayList<>(table.places());
-        places.removeIf(it -> !hasCopies(it) && table.of(it).passing().isEmpty());
-        known.keySet().retainAll(Set.copyOf(places));
-        long before =
-                store.retention()
-                        .expiresBefore(
-                                core.host()
-                                        .live()
-                                        .values()
-                                        .duration(RetentionKeys.FILE_RESERVED_TIME));
-        for (LetterPlace place : places) {
-            if (journal.isLeading() && table.of(place).uncountedFrom() == CarriedLetterTable.NONE) {
-                endPassing(place);
-                if (hasCopies(place) && expire(place, before)) {
-                    return 0;
-                }
+        if (round.isEmpty()) {
+            round.addAll(table.places());
+            round.removeIf(it -> !hasCopies(it) && table.of(it).passing().isEmpty());
+            known.keySet().retainAll(Set.copyOf(round));
+            if (round.isEmpty()) {
+                return UNTIL_WOKEN;
             }
         }
-        return places.isEmpty() ? UNTIL_WOKEN : INTERVAL_MILLIS;
+        LetterPlace place = round.remove();
+        if (visit(place)) {
+            round.add(place);
+        }
+        return round.isEmpty() ? INTERVAL_MILLIS : 0;
+    }
+
+    /** Returns whether there may be more to do. */
+    private boolean visit(LetterPlace place) {
+        if (!journal.isLeading() || table.of(place).uncountedFrom() != CarriedLetterTable.NONE) {
+            return false;
+        }
+        endPassing(place);
+        Duration reserved = core.host().live().values().duration(RetentionKeys.FILE_RESERVED_TIME);
+        return hasCopies(place) && expire(place, store.retention().expiresBefore(reserved));
     }
 
     private boolean hasCopies(LetterPlace place) {
@@ -83,6 +91,9 @@ final class CarriedLetterUpkeep implements TimedWork {
     }
 
     private void endPassing(LetterPlace place) {
+        if (table.of(place).passing().isEmpty()) {
+            return;
+        }
         journal.change(
                 () -> {
                     Row row = table.of(place);

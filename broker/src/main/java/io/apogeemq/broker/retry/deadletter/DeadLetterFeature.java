@@ -96,7 +96,9 @@ public final class DeadLetterFeature {
                         heldFrom);
         var upkeep =
                 deliveries.thread().add("carried letters", new CarriedLetterUpkeep(core, parts));
-        var carrier = new LetterCarrier(core, parts, () -> upkeep.runWithin(0));
+        var carrier =
+                new LetterCarrier(
+                        core, parts, () -> upkeep.runWithin(CarriedLetterUpkeep.INTERVAL_MILLIS));
         var carrying = deliveries.thread().add("old letters", carrier);
         core.host()
                 .store()

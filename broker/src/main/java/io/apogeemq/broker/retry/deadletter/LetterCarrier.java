@@ -17,10 +17,12 @@ import io.apogeemq.store.QueueCursor;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.read.TimeBoundary;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
@@ -58,6 +60,7 @@ final class LetterCarrier implements TimedWork {
     private final CarriedLetterTable table;
     private final Runnable onCopied;
     private final AppendReceipt receipt = new AppendReceipt();
+    private final Queue<LetterPlace> round = new ArrayDeque<>(); // the queues still to visit
 
     /** End of the log after a step that may be incomplete; 0 if there is none. */
     private long uncountedBelow;
@@ -123,12 +126,15 @@ final class LetterCarrier implements TimedWork {
             return RETRY_MILLIS;
         }
         long below = store.retention().holds().carryBelow();
-        for (LetterPlace place : below > 0 ? placesBelow(below) : List.<LetterPlace>of()) {
-            if (step(place, below)) {
-                return 0;
-            }
+        if (below == 0) {
+            round.clear();
+        } else if (round.isEmpty()) {
+            round.addAll(placesBelow(below));
         }
-        return UNTIL_WOKEN; // retention wakes its holders in each round
+        if (!round.isEmpty() && !step(round.element(), below)) {
+            round.remove();
+        }
+        return round.isEmpty() ? UNTIL_WOKEN : 0; // retention wakes its holders at each check
     }
 
     /** Returns false if it must be repeated. */

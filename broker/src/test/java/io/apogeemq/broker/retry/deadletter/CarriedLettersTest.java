@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.message.BatchEncoder;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
@@ -28,6 +30,7 @@ import io.apogeemq.store.RefusingFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -173,6 +176,26 @@ class CarriedLettersTest {
                 broker.call(RequestCode.POP_MESSAGE, pop).messages().stream()
                         .map(MessageExt::msgId)
                         .toList());
+    }
+
+    /** {@code -Dletters=1000000} carries a million. */
+    @Test
+    void manyLettersAreCarriedInSteps() {
+        int batches = Integer.getInteger("letters", 10_000) / 1000;
+        byte[] batch =
+                BatchEncoder.encode(Collections.nCopies(1000, Message.of(TOPIC, new byte[10])));
+        for (int i = 0; i < batches; i++) {
+            call(
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    BrokerFixture.sendHeader(TOPIC, 0).asV2(""),
+                    batch);
+        }
+        long letters = 1000L * batches;
+
+        loseLog();
+
+        // The disk may have needed the files of the copies too.
+        until(() -> queue().stored() == letters && queue().count(LetterState.OPEN) == letters);
     }
 
     @Test
