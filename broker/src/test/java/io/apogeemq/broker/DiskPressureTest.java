@@ -177,6 +177,7 @@ class DiskPressureTest {
         for (int i = 0; i < 16; i++) {
             broker.send("Bulk", 0, "", new byte[500_000]);
         }
+        consumeBulk();
         isFilledByOthers = true;
         Files.deleteIfExists(directory.resolve("data/store/reserve"));
 
@@ -261,8 +262,17 @@ class DiskPressureTest {
                 .until(
                         () -> {
                             broker.send("Bulk", 0, "", new byte[500_000]);
+                            consumeBulk();
                             return number("commitLogMinOffset") >= end;
                         });
+    }
+
+    /** Unread messages would keep their files. */
+    private void consumeBulk() {
+        broker.call(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                new UpdateConsumerOffsetRequestHeader(
+                        "reader", "Bulk", 0, broker.maxOffset("Bulk", 0)));
     }
 
     private long number(String row) {
