@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /** The messages of a topic that a change would take from their readers. In a queue that no group reads, all count. */
 record UnconsumedCount(long messages, SortedMap<String, Long> byGroup) {
     private static final int NAMES_SHOWN = 5;
-    static final String BY_COMMAND = "use ApogeeMQ's mqadmin with --dropUnconsumed";
+    static final String BY_COMMAND = "add --dropUnconsumed, an option of ApogeeMQ's tool";
     static final String BY_COMMAND_OR_CONSOLE =
             BY_COMMAND + ", or dropUnconsumed=true in the console";
 

@@ -2,10 +2,13 @@ package io.apogeemq.broker.lag;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.store.retention.RetentionConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Forecasts with the default retention: 72 hours, at 4 in the morning, 75 and 85 per cent. */
@@ -35,6 +38,12 @@ class RetentionForecastTest {
     }
 
     @Test
+    void byDefaultAFullDiskTakesNoUnreadMessageEarly() {
+        var usual = new RetentionForecast(RetentionConfig.defaults(), 0.86, NOON, ZoneId.of("UTC"));
+        assertEquals(72 * HOUR, usual.ofMessage(NOON));
+    }
+
+    @Test
     void aFullDiskTakesTheNewestFileAsSoonAsItIsFilled() {
         assertEquals(72 * HOUR, at(NOON, 0.8).ofNewestFile());
         assertEquals(0, at(NOON, 0.86).ofNewestFile());
@@ -46,7 +55,12 @@ class RetentionForecastTest {
     }
 
     private static RetentionForecast at(long nowMillis, double diskRatio) {
+        var forced =
+                BrokerConfigKeys.SCHEMA
+                        .resolver()
+                        .words(List.of("cleanFileForciblyEnable=true"))
+                        .resolve();
         return new RetentionForecast(
-                RetentionConfig.defaults(), diskRatio, nowMillis, ZoneId.of("UTC"));
+                RetentionKeys.read(forced), diskRatio, nowMillis, ZoneId.of("UTC"));
     }
 }
