@@ -18,8 +18,7 @@ public final class MovedStores {
      */
     public static void check(NodeSettings node) {
         if (Files.exists(node.folder().resolve(NodeFiles.JOINED))
-                || Files.exists(node.dataDir().resolve("controller"))
-                || Files.exists(node.dataDir().resolve("namesrv"))) {
+                || Files.exists(node.dataDir().resolve(DataOwner.FILE))) {
             return;
         }
         for (BrokerConfig broker : node.brokers()) {

@@ -1,5 +1,6 @@
 package io.apogeemq.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,9 +19,7 @@ class MovedStoresTest {
 
     @Test
     void onlyANewNodeWithAnotherBrokersStoreNeedsAWrittenRetention() throws IOException {
-        Files.writeString(folder.resolve(NodeFiles.SECRETS), "authorizationEnabled=false");
-        Files.writeString(
-                folder.resolve(NodeFiles.SETTINGS), "nodeName=127.0.0.1\nnodes=127.0.0.1");
+        writeSettings();
         check();
         Path config = Files.createDirectories(folder.resolve("data/broker-a/config"));
 
@@ -34,6 +33,22 @@ class MovedStoresTest {
             check();
             Files.delete(sign);
         }
+    }
+
+    /** A node without a controller has no other sign of a start until its set has had a master. */
+    @Test
+    void aNodeWhoseFirstStartWasCutShortStartsAgain() throws IOException {
+        writeSettings();
+        new DataOwner(NodeSettings.read(folder, Map.of(), List.of())).note();
+        Files.createDirectories(folder.resolve("data/broker-a/config"));
+
+        assertDoesNotThrow(() -> check());
+    }
+
+    private void writeSettings() throws IOException {
+        Files.writeString(folder.resolve(NodeFiles.SECRETS), "authorizationEnabled=false");
+        Files.writeString(
+                folder.resolve(NodeFiles.SETTINGS), "nodeName=127.0.0.1\nnodes=127.0.0.1");
     }
 
     private void check(String... words) {
