@@ -165,6 +165,7 @@ final class Drain implements Operation {
         List<Work> carried = brokers.work(drained, "", Work.Fate.CARRIED);
         soleTopics.expand(); // the latest of it may need more
         carried.forEach(this::carry);
+        new Handover(session, target).unstartedGroups(drained);
     }
 
     private Remaining pendingWork() {

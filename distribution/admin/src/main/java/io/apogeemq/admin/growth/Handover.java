@@ -1,5 +1,7 @@
 package io.apogeemq.admin.growth;
 
+import io.apogeemq.admin.operation.GroupEdit;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -39,6 +41,20 @@ record Handover(Session session, String target) {
     /** For a topic that opens much later: a setting in it may be gone by then, and a copy would stay. */
     void groups(String topic, Collection<String> readers, String source) {
         copy(topic, readers, List.of(source), it -> it.topic().isEmpty());
+    }
+
+    /** A group that has not started reads no topic that would take it along. It keeps the time of its creation. */
+    void unstartedGroups(String source) {
+        Brokers brokers = session.brokers();
+        AdminClient admin = brokers.admin();
+        for (var group :
+                brokers.ask(source, it -> admin.cluster().contents(it).groups()).values()) {
+            if (group.start().isKnown()
+                    && !group.start().hasBegun()
+                    && !brokers.ask(target, it -> GroupEdit.exists(admin, it, group.groupName()))) {
+                brokers.tell(target, it -> admin.groups().update(it, GroupEdit.copyOf(group)));
+            }
+        }
     }
 
     private void copy(

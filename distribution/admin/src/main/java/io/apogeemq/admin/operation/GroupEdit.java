@@ -92,6 +92,14 @@ public final class GroupEdit {
                 .build();
     }
 
+    /** The request that gives a group to a broker that lacks it. */
+    public static SubscriptionGroupConfig copyOf(SubscriptionGroupConfig group) {
+        return group.toBuilder()
+                .attributes(AttributeChanges.forCopy(group.attributes(), Map.of()))
+                .start(group.start().forCopy())
+                .build();
+    }
+
     /** For a broker that lacks a group, from what the others have of it. */
     private static GroupStart startForCopy(Collection<SubscriptionGroupConfig> present) {
         return present.stream()

@@ -138,14 +138,10 @@ public final class TopicSpread {
     /** Call before the master gets the topics: a later run would not repeat it for a topic that exists. */
     public void bringTo(String target, Consumer<String> warnings) {
         for (SubscriptionGroupConfig group : groups.getOrDefault(target, Map.of()).values()) {
-            var copy =
-                    group.toBuilder()
-                            .attributes(AttributeChanges.forCopy(group.attributes(), Map.of()))
-                            .start(group.start().forCopy())
-                            .build();
+
             write(
                     "group '" + group.groupName() + "'",
-                    () -> admin.groups().update(target, copy),
+                    () -> admin.groups().update(target, GroupEdit.copyOf(group)),
                     warnings);
         }
         List<Setting> all = List.copyOf(settings.getOrDefault(target, Map.of()).values());

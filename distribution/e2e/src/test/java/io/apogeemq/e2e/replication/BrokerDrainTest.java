@@ -11,6 +11,7 @@ import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,22 @@ class BrokerDrainTest extends TwoBrokerFixture {
         cluster.runUntil("Step 4", DRAIN);
         cluster.awaitStatus(DRAIN, "removed queues");
         assertTrue(cluster.run(DRAIN + " --ignoreTopic Audit").contains("safe"));
+    }
+
+    @Test
+    void handsOverAGroupThatHasNotStartedWithTheTimeOfItsCreation() {
+        var later = SubscriptionGroupConfig.builder("Later").retryMaxTimes(3).build();
+        cluster.admin().groups().update(cluster.master("a"), later);
+        SubscriptionGroupConfig created = groupsOf("a").get("Later");
+
+        assertTrue(cluster.run(DRAIN).contains("safe to stop"));
+
+        assertEquals(created, groupsOf("b").get("Later"));
+        assertEquals(created.start(), groupsOf("b").get("Later").start());
+    }
+
+    private Map<String, SubscriptionGroupConfig> groupsOf(String broker) {
+        return cluster.admin().cluster().contents(cluster.master(broker)).groups();
     }
 
     @Test

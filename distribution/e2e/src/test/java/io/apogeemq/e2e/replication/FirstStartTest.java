@@ -187,6 +187,7 @@ class FirstStartTest {
         sendToAll("third");
 
         assertEquals(List.of("third"), pop("grows", queue("Both", "a")));
+        assertEquals(List.of("third"), pop("grows", queue("Both", "b")));
         assertEquals(List.of("third"), pop("grows", queue("OnB", "b")));
     }
 
