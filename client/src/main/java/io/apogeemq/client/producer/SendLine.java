@@ -294,12 +294,10 @@ final class SendLine {
         }
         sender.settle(batch.sends());
         proceed();
-        if (failure instanceof SendNotConfirmedException notConfirmed) {
-            failEach(batch.sends(), notConfirmed, places);
-        } else if (failure != null) {
+        if (failure != null && receipt == null) {
             fail(batch.sends(), failure);
         } else {
-            complete(batch.sends(), receipt, places);
+            complete(batch.sends(), receipt, places, failure);
         }
         unfinished.remove(batch);
     }
@@ -326,29 +324,18 @@ final class SendLine {
         };
     }
 
-    private static void complete(List<PendingSend> sends, SendReceipt receipt, List<Place> places) {
-        if (sends.size() == 1) {
-            sends.get(0).complete(receipt);
-            return;
-        }
-        OffsetIds offsetIds = new OffsetIds(receipt.offsetMessageId());
+    /** Each message of a gathered batch gets its own receipt, also if it is not confirmed. */
+    private static void complete(
+            List<PendingSend> sends, SendReceipt whole, List<Place> places, Throwable failure) {
+        OffsetIds ids = sends.size() == 1 ? null : new OffsetIds(whole.offsetMessageId());
         for (int i = 0; i < sends.size(); i++) {
-            sends.get(i).complete(receipt.ofOne(i, offsetIds.next(), places));
-        }
-    }
-
-    /** Each message of a gathered batch gets its own receipt. */
-    private static void failEach(
-            List<PendingSend> sends, SendNotConfirmedException whole, List<Place> places) {
-        if (sends.size() == 1) {
-            sends.get(0).completeExceptionally(whole);
-            return;
-        }
-        OffsetIds offsetIds = new OffsetIds(whole.receipt().offsetMessageId());
-        for (int i = 0; i < sends.size(); i++) {
-            SendReceipt own = whole.receipt().ofOne(i, offsetIds.next(), places);
-            sends.get(i)
-                    .completeExceptionally(new SendNotConfirmedException(own, whole.attempts()));
+            SendReceipt own = ids == null ? whole : whole.ofOne(i, ids.next(), places);
+            if (failure instanceof SendNotConfirmedException it) {
+                sends.get(i)
+                        .completeExceptionally(new SendNotConfirmedException(own, it.attempts()));
+            } else {
+                sends.get(i).complete(own);
+            }
         }
     }
 
