@@ -202,7 +202,6 @@ public final class ClientOffsets {
     public long resetTarget(PullMessageRequestHeader pull, Connection client) {
         long owed = firstPulls.redirect(pull, client);
         if (owed != ConsumerOffsets.NO_OFFSET) {
-
             return owed;
         }
         QueuePosition position =

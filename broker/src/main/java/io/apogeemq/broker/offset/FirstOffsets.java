@@ -131,15 +131,9 @@ public final class FirstOffsets {
 
     /** A store time, or {@link #NO_TIME}. */
     public CompletableFuture<Long> owedSince(String group, String topic) {
-        return rounds.computeIfAbsent(
-                        List.of(group, topic),
-                        any -> new Round(askOthers(group, topic), host.clock().nanoTime()))
-                .views
-                .thenApply(
-                        others ->
-                                Math.min(
-                                        creation(groups.startOf(group), others, topic),
-                                        earliestRead(others)));
+        Round round = rounds.computeIfAbsent(List.of(group, topic), any -> newRound(group, topic));
+        return round.views.thenApply(
+                it -> Math.min(creation(groups.startOf(group), it, topic), earliestRead(it)));
     }
 
     /** The first message of a queue that was stored at this time or later. May wait for the disk. */
@@ -153,11 +147,8 @@ public final class FirstOffsets {
         // A set that has missed a deletion tells of an earlier group of this name.
         List<GroupStart> starts =
                 Stream.concat(Stream.of(own), others.stream().map(View::start))
-                        .filter(
-                                it ->
-                                        it.isKnown()
-                                                && (!it.hasBegun()
-                                                        || it.endMillis() >= own.createdMillis()))
+                        .filter(GroupStart::isKnown)
+                        .filter(it -> !it.hasBegun() || it.endMillis() >= own.createdMillis())
                         .toList();
         long end =
                 starts.stream()
@@ -179,20 +170,19 @@ public final class FirstOffsets {
     }
 
     /** Every broker has the topic that is named like its cluster. */
-    private CompletableFuture<List<View>> askOthers(String group, String topic) {
-        return routes.find(host.identity().clusterName())
-                .thenCompose(
-                        route -> {
-                            var views = CompletableFuture.completedFuture(Stream.<View>empty());
-                            for (String address :
-                                    route.map(it -> otherSets(it, host.identity()))
-                                            .orElse(List.of())) {
-                                views =
-                                        views.thenCombine(
-                                                ask(address, group, topic), Stream::concat);
-                            }
-                            return views.thenApply(Stream::toList);
-                        });
+    private Round newRound(String group, String topic) {
+        var route = routes.find(host.identity().clusterName());
+        return new Round(
+                route.thenCompose(it -> askOthers(group, topic, it)), host.clock().nanoTime());
+    }
+
+    private CompletableFuture<List<View>> askOthers(
+            String group, String topic, Optional<TopicRouteData> route) {
+        var views = CompletableFuture.completedFuture(Stream.<View>empty());
+        for (String address : route.map(it -> otherSets(it, host.identity())).orElse(List.of())) {
+            views = views.thenCombine(ask(address, group, topic), Stream::concat);
+        }
+        return views.thenApply(Stream::toList);
     }
 
     /** The master of each other replica set of the cluster, or a slave if that is away. */
