@@ -2,6 +2,7 @@ package io.apogeemq.broker.storage;
 
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.storage.UnconsumedCount.queuesOf;
 import static io.apogeemq.remoting.code.RequestCode.PREVIEW_TOPIC_DELETION;
 
 import io.apogeemq.broker.core.Core;
@@ -19,7 +20,6 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -46,24 +46,17 @@ final class QueueRemovals implements TopicCheck {
     }
 
     @Override
-    public void requirePossible(Optional<TopicConfig> present, TopicConfig wanted) {}
-
-    @Override
     public void requireHarmless(TopicConfig present, TopicConfig wanted) {
         String topic = present.topicName();
         int kept =
                 wanted.readQueueNums() < present.readQueueNums()
                         ? wanted.readQueueNums()
-                        : queues(wanted);
-        if (kept < queues(present)) {
-            UnconsumedCount.of(
-                            core,
-                            present,
-                            UnconsumedCount.queuesOf(present),
-                            it -> it.topic().equals(topic) && it.queueId() >= kept ? end(it) : 0)
+                        : queuesOf(wanted);
+        if (kept < queuesOf(present)) {
+            new UnconsumedCount(core, present)
                     .requireNone(
-                            "fewer queues of topic '%s' would hide".formatted(topic),
-                            UnconsumedCount.BY_COMMAND_OR_CONSOLE);
+                            "fewer queues of topic '%s' would hide",
+                            it -> it.topic().equals(topic) && it.queueId() >= kept ? end(it) : 0);
         }
     }
 
@@ -83,10 +76,8 @@ final class QueueRemovals implements TopicCheck {
         String topic = config.topicName();
         var scope = new Holdings.Scope(topic, Long.MAX_VALUE);
         List<Work> unfinished = core.state().holdings().unfinished(scope);
-        UnconsumedCount.of(core, config, UnconsumedCount.queuesOf(config), this::end)
-                .requireNone(
-                        "the deletion of topic '%s' would drop".formatted(topic),
-                        UnconsumedCount.BY_COMMAND);
+        new UnconsumedCount(core, config)
+                .requireNone("the deletion of topic '%s' would drop", this::end);
         for (Work work : unfinished) {
             if (isLostByDeletion(work)) {
                 String words =
@@ -94,8 +85,7 @@ final class QueueRemovals implements TopicCheck {
                                 ? "%d messages wait in '%s'".formatted(work.count(), work.topic())
                                 : work.words();
                 throw UnconsumedCount.refusal(
-                        "topic '%s' is not finished: %s".formatted(topic, words),
-                        UnconsumedCount.BY_COMMAND);
+                        "topic '%s' is not finished: %s".formatted(topic, words));
             }
         }
     }
@@ -123,7 +113,7 @@ final class QueueRemovals implements TopicCheck {
     private Work left(TopicConfig config, Map<String, Integer> stored, Work.Fate fate) {
         String topic = config.topicName();
         long count = 0;
-        for (int id = queues(config); id < stored.getOrDefault(topic, 0); id++) {
+        for (int id = queuesOf(config); id < stored.getOrDefault(topic, 0); id++) {
             int queueId = id;
             long firstOpen =
                     core.progress().readersOf(topic).stream()
@@ -154,9 +144,5 @@ final class QueueRemovals implements TopicCheck {
 
     private long end(Place place) {
         return store.nextOffset(place.topic(), place.queueId());
-    }
-
-    private static int queues(TopicConfig config) {
-        return Math.max(config.readQueueNums(), config.writeQueueNums());
     }
 }

@@ -9,13 +9,11 @@ import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.light.LightQueueState;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,49 +57,31 @@ final class RetentionChanges implements TopicCheck {
         boolean isShortened = before.map(it -> kept.compareTo(it) < 0).orElse(after.isPresent());
         if (isShortened) {
             long beforeMillis = ago(kept);
-            UnconsumedCount.of(
-                            core,
-                            present,
-                            UnconsumedCount.queuesOf(present),
-                            it -> endOfOlder(it, beforeMillis))
+            new UnconsumedCount(core, present)
                     .requireNone(
-                            "the shorter retention of topic '%s' would drop"
-                                    .formatted(present.topicName()),
-                            UnconsumedCount.BY_COMMAND_OR_CONSOLE);
+                            "the shorter retention of topic '%s' would drop",
+                            it -> endOfOlder(it, beforeMillis));
         }
-        if (LiteAttributes.isLite(present)) {
-            requireChannelsKept(present, wanted);
+        if (LiteAttributes.isLite(present) && !LiteAttributes.isLite(wanted)) {
+            requireChannelsRead(present, Long.MAX_VALUE); // lite groups can't read another type
+        } else if (LiteAttributes.isLite(present)) {
+            Optional<Duration> old = LiteAttributes.expiration(present);
+            LiteAttributes.expiration(wanted)
+                    .filter(it -> old.isEmpty() || it.compareTo(old.get()) < 0)
+                    .ifPresent(it -> requireChannelsRead(present, ago(it)));
         }
     }
 
-    /** Lite groups can't read a topic of another type. */
-    private void requireChannelsKept(TopicConfig present, TopicConfig wanted) {
-        Optional<Duration> before = LiteAttributes.expiration(present);
-        Optional<Long> idleSince =
-                LiteAttributes.isLite(wanted)
-                        ? LiteAttributes.expiration(wanted)
-                                .filter(
-                                        after ->
-                                                before.map(it -> after.compareTo(it) < 0)
-                                                        .orElse(true))
-                                .map(this::ago)
-                        : Optional.of(Long.MAX_VALUE);
-        if (idleSince.isPresent()) {
-            Map<String, Long> ends =
-                    store
-                            .lightQueues()
-                            .idle(present.topicName(), idleSince.get(), Integer.MAX_VALUE)
-                            .stream()
-                            .collect(
-                                    Collectors.toMap(
-                                            LightQueueState::name, LightQueueState::maxOffset));
-            var channels =
-                    ends.keySet().stream().map(it -> UnconsumedCount.beginning(it, 0)).toList();
-            UnconsumedCount.of(core, present, channels, it -> ends.getOrDefault(it.topic(), 0L))
-                    .requireNone(
-                            "the lite topics of '%s' would lose".formatted(present.topicName()),
-                            UnconsumedCount.BY_COMMAND_OR_CONSOLE);
-        }
+    private void requireChannelsRead(TopicConfig topic, long idleSinceMillis) {
+        Map<String, Long> ends = new HashMap<>();
+        store.lightQueues()
+                .idle(topic.topicName(), idleSinceMillis, Integer.MAX_VALUE)
+                .forEach(it -> ends.put(it.name(), it.maxOffset()));
+        var channels = ends.keySet().stream().map(it -> UnconsumedCount.beginning(it, 0)).toList();
+        new UnconsumedCount(core, topic, channels)
+                .requireNone(
+                        "the lite topics of '%s' would lose",
+                        it -> ends.getOrDefault(it.topic(), 0L));
     }
 
     /** Refuses a lower {@code fileReservedTime}, for the first topic that would lose a message. */
@@ -114,26 +94,20 @@ final class RetentionChanges implements TopicCheck {
         for (TopicConfig config : core.topics().configs().table().topics().values()) {
             String topic = config.topicName();
             Optional<Duration> own = Retention.of(config);
-            List<Place> queues = UnconsumedCount.queuesOf(config);
+            var count = new UnconsumedCount(core, config);
             if (core.topics().system().contains(topic)
                     || own.filter(it -> it.compareTo(ofLog) <= 0).isPresent()
-                    || queues.stream().noneMatch(it -> hasOlder(it, beforeMillis))) {
+                    || count.queues().stream().noneMatch(it -> hasOlder(it, beforeMillis))) {
                 continue;
             }
             // The archive keeps the topic's own queues, but no light queues.
             boolean isArchived = hasArchive && own.isPresent();
-            UnconsumedCount.of(
-                            core,
-                            config,
-                            queues,
-                            it ->
-                                    isArchived && it.topic().equals(topic)
-                                            ? 0
-                                            : endOfOlder(it, beforeMillis))
-                    .requireNone(
-                            "in topic '%s' alone, the lower fileReservedTime would drop"
-                                    .formatted(topic),
-                            UnconsumedCount.BY_COMMAND);
+            count.requireNone(
+                    "in topic '%s' alone, the lower fileReservedTime would drop",
+                    it ->
+                            isArchived && it.topic().equals(topic)
+                                    ? 0
+                                    : endOfOlder(it, beforeMillis));
         }
     }
 

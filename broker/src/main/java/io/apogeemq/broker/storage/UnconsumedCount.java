@@ -5,6 +5,7 @@ import io.apogeemq.broker.offset.Progress.Place;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.store.MessageStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,28 +15,44 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The messages of a topic that a change would take from their readers. In a queue that no group reads, all count. */
-record UnconsumedCount(long messages, SortedMap<String, Long> byGroup) {
+/**
+ * Counts the messages of a topic that a change would take from their readers. Reads the disk.
+ *
+ * @param queues the beginnings of the queues whose messages all count if no group reads them
+ */
+record UnconsumedCount(Core core, TopicConfig config, List<Place> queues) {
     private static final int NAMES_SHOWN = 5;
-    static final String BY_COMMAND = "add --dropUnconsumed, an option of ApogeeMQ's tool";
-    static final String BY_COMMAND_OR_CONSOLE =
-            BY_COMMAND + ", or dropUnconsumed=true in the console";
+
+    /** Of the topic's own queues. */
+    UnconsumedCount(Core core, TopicConfig config) {
+        this(
+                core,
+                config,
+                IntStream.range(0, queuesOf(config))
+                        .mapToObj(id -> beginning(config.topicName(), id))
+                        .toList());
+    }
+
+    static int queuesOf(TopicConfig config) {
+        return Math.max(config.readQueueNums(), config.writeQueueNums());
+    }
+
+    static Place beginning(String topic, int queueId) {
+        return new Place("", topic, queueId, 0);
+    }
 
     /**
-     * Reads the disk.
-     *
-     * @param queues the beginnings of the queues that count also without a reader
+     * @param change the start of a sentence, with a place for the topic
      * @param lostBelow the offset below which the change takes the messages of a queue
      */
-    static UnconsumedCount of(
-            Core core, TopicConfig config, List<Place> queues, ToLongFunction<Place> lostBelow) {
+    void requireNone(String change, ToLongFunction<Place> lostBelow) {
         SortedMap<String, Long> byGroup = new TreeMap<>();
         Map<Place, Long> byQueue = new HashMap<>();
         Iterable<Place> places =
                 core.progress().placesIn(config).filter(it -> !GroupName.isSystem(it.group()))
                         ::iterator;
         for (Place place : places) {
-            long lost = lost(core, place, lostBelow);
+            long lost = lost(place, lostBelow);
             if (lost > 0) {
                 byGroup.merge(place.group(), lost, Long::sum);
             }
@@ -43,46 +60,34 @@ record UnconsumedCount(long messages, SortedMap<String, Long> byGroup) {
         }
         long inQueues = 0;
         for (Place queue : queues) {
-            inQueues += byQueue.computeIfAbsent(queue, it -> lost(core, it, lostBelow));
+            inQueues += byQueue.computeIfAbsent(queue, it -> lost(it, lostBelow));
         }
         // Other queues lead to the same messages, so the numbers must not be added.
-        return new UnconsumedCount(byGroup.values().stream().reduce(inQueues, Math::max), byGroup);
-    }
-
-    private static long lost(Core core, Place place, ToLongFunction<Place> lostBelow) {
-        long aside = core.progress().aside(place.group(), place.topic(), place.queueId()).first();
-        long stored = core.host().store().minOffset(place.topic(), place.queueId());
-        return Math.max(
-                0,
-                lostBelow.applyAsLong(place) - Math.max(stored, Math.min(place.offset(), aside)));
-    }
-
-    static Place beginning(String topic, int queueId) {
-        return new Place("", topic, queueId, 0);
-    }
-
-    static List<Place> queuesOf(TopicConfig config) {
-        return IntStream.range(0, Math.max(config.readQueueNums(), config.writeQueueNums()))
-                .mapToObj(id -> beginning(config.topicName(), id))
-                .toList();
-    }
-
-    /**
-     * @param change the start of a sentence, such as "the deletion would drop"
-     * @param way how the operator consents
-     */
-    void requireNone(String change, String way) {
+        long messages = byGroup.values().stream().reduce(inQueues, Math::max);
         if (messages > 0) {
+            String start = change.formatted(config.topicName());
             throw refusal(
-                    "%s %d unconsumed messages (%s)".formatted(change, messages, whose()), way);
+                    "%s %d unconsumed messages (%s)".formatted(start, messages, whose(byGroup)));
         }
     }
 
-    static RequestRefused refusal(String loss, String way) {
-        return RequestRefused.invalid(loss + "; nothing was changed. To go on, " + way);
+    /** A group that has caught up costs no search on the disk. */
+    private long lost(Place place, ToLongFunction<Place> lostBelow) {
+        MessageStore store = core.host().store();
+        long aside = core.progress().aside(place.group(), place.topic(), place.queueId()).first();
+        long stored = store.minOffset(place.topic(), place.queueId());
+        long first = Math.max(stored, Math.min(place.offset(), aside));
+        boolean hasCaughtUp = first >= store.nextOffset(place.topic(), place.queueId());
+        return hasCaughtUp ? 0 : Math.max(0, lostBelow.applyAsLong(place) - first);
     }
 
-    private String whose() {
+    static RequestRefused refusal(String loss) {
+        return RequestRefused.invalid(
+                loss
+                        + "; nothing was changed. To go on, add --dropUnconsumed, an option of ApogeeMQ's tool, or dropUnconsumed=true where the console offers it");
+    }
+
+    private static String whose(SortedMap<String, Long> byGroup) {
         if (byGroup.isEmpty()) {
             return "no group reads it";
         }

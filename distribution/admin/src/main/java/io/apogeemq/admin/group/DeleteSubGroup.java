@@ -55,7 +55,7 @@ public final class DeleteSubGroup {
         Targets targets = Targets.of(call);
         Existence before = Existence.on(targets, it -> GroupEdit.exists(call.admin(), it, group));
         if (removesOffsets && !call.arguments().has("dropUnconsumed")) {
-            requireAllRead(deletion, targets, group);
+            requireAllRead(deletion.unreadOn(targets.addresses()), group);
         }
         targets.each(
                 address -> {
@@ -79,21 +79,13 @@ public final class DeleteSubGroup {
         before.warnIfAbsent(call, "group '" + group + "'; 'mqadmin groupList' lists the names");
     }
 
-    private static void requireAllRead(GroupDeletion deletion, Targets targets, String group) {
-        long unread = 0;
-        for (String address : targets.addresses()) {
-            Asked<Long> here = Asked.of(address, () -> deletion.unreadOn(address));
-            unread +=
-                    here.answer()
-                            .orElseThrow(
-                                    () ->
-                                            refusal(
-                                                    "broker %s does not tell what group '%s' has yet to read (%s)"
-                                                            .formatted(
-                                                                    address,
-                                                                    group,
-                                                                    here.problem())));
+    private static void requireAllRead(Asked<Long> asked, String group) {
+        if (asked.answer().isEmpty()) {
+            throw refusal(
+                    "broker %s does not tell what group '%s' has yet to read (%s)"
+                            .formatted(asked.server(), group, asked.problem()));
         }
+        long unread = asked.answer().get();
         if (unread > 0) {
             throw refusal(
                     "group '%s' has %d unread message%s, counting retries and open dead letters"

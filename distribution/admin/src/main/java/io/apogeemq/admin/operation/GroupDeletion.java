@@ -7,7 +7,6 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Deletes a consumer group with its retry and dead-letter topics. Deleting a missing group succeeds.
@@ -35,20 +35,22 @@ public final class GroupDeletion {
         this.ownTopics = List.of(GroupName.retryTopic(group), GroupName.deadLetterTopic(group));
     }
 
-    /**
-     * What the group has yet to read on one broker, with its retries and open dead letters.
-     *
-     * @throws MqException if the broker does not tell
-     */
-    public long unreadOn(String address) {
-        return lagOn(address, "") + deadLettersOn(address);
+    /** What the group has yet to read, with its retries and open dead letters, or the failure of a broker that does not tell. */
+    public Asked<Long> unreadOn(List<String> addresses) {
+        Asked<Long> sum = Asked.of("", () -> 0L);
+        for (String address : addresses) {
+            if (sum.answer().isPresent()) {
+                long before = sum.answer().get();
+                sum = Asked.of(address, () -> before + lagOn(address, "") + deadLettersOn(address));
+            }
+        }
+        return sum;
     }
 
     private long lagOn(String address, String topicOrAll) {
         return admin.backlog().onBroker(address, group, topicOrAll).stream()
                 .filter(it -> !it.isBroadcasting())
-                .map(TopicLag::lag)
-                .mapToLong(it -> it.behind() + it.unreadable() + it.waitingRetries().orElse(0))
+                .mapToLong(it -> it.lag().unconsumed())
                 .sum();
     }
 
@@ -62,25 +64,14 @@ public final class GroupDeletion {
 
     private long storedIn(String address, String topic) {
         BrokerContents broker = admin.cluster().contents(address);
-        return broker.topic(topic).isEmpty()
-                ? 0
-                : broker.queues(topic).values().stream()
-                        .mapToLong(it -> it.maxOffset() - it.minOffset())
-                        .sum();
+        return broker.topic(topic).isEmpty() ? 0 : LossChecks.stored(broker, topic, 0);
     }
 
     /** Whoever keeps the offsets wants the unread messages too. A topic stays in doubt. */
     private boolean keepsUnread(String address, String topic) {
-        return !removesOffsets
-                && Asked.of(
-                                        address,
-                                        () ->
-                                                TopicName.isRetry(topic)
-                                                        ? lagOn(address, topic)
-                                                        : deadLettersOn(address))
-                                .answer()
-                                .orElse(1L)
-                        > 0;
+        Supplier<Long> unread =
+                () -> TopicName.isRetry(topic) ? lagOn(address, topic) : deadLettersOn(address);
+        return !removesOffsets && Asked.of(address, unread).answer().orElse(1L) > 0;
     }
 
     /** Returns a warning, usually empty. */

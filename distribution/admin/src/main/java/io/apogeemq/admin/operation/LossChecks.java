@@ -30,18 +30,10 @@ public final class LossChecks {
         for (TopicConfig topic : wanted) {
             String name = topic.topicName();
             int kept = topic.readQueueNums();
-            if (broker.topic(name)
-                            .filter(
-                                    it ->
-                                            kept < it.readQueueNums()
-                                                    || topic.writeQueueNums() < it.writeQueueNums())
-                            .isPresent()
-                    && broker.queues(name).entrySet().stream()
-                            .anyMatch(
-                                    it ->
-                                            it.getKey().queueId() >= kept
-                                                    && it.getValue().maxOffset()
-                                                            > it.getValue().minOffset())) {
+            TopicConfig old = broker.topic(name).orElse(topic);
+            boolean shrinks =
+                    kept < old.readQueueNums() || topic.writeQueueNums() < old.writeQueueNums();
+            if (shrinks && stored(broker, name, kept) > 0) {
                 throw untold(address, "the removed queues of topic '" + name + "' have");
             }
         }
@@ -65,6 +57,14 @@ public final class LossChecks {
                 && after.compareTo(before) < 0) {
             throw untold(address, "the lower fileReservedTime would drop");
         }
+    }
+
+    /** The messages of a topic, from this queue on. */
+    public static long stored(BrokerContents broker, String topic, int firstQueueId) {
+        return broker.queues(topic).entrySet().stream()
+                .filter(it -> it.getKey().queueId() >= firstQueueId)
+                .mapToLong(it -> it.getValue().maxOffset() - it.getValue().minOffset())
+                .sum();
     }
 
     private static boolean isAnswered(Runnable preview) {

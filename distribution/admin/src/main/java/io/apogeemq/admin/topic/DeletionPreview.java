@@ -2,11 +2,11 @@ package io.apogeemq.admin.topic;
 
 import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
 import java.io.PrintStream;
 import java.util.List;
@@ -50,10 +50,7 @@ final class DeletionPreview {
 
     /** A group that has not reached a broker has read nothing there. Asking would create it on RocketMQ's. */
     private void count(String address, Set<String> readers) {
-        long stored =
-                admin.cluster().contents(address).queues(topic).values().stream()
-                        .mapToLong(it -> it.maxOffset() - it.minOffset())
-                        .sum();
+        long stored = LossChecks.stored(admin.cluster().contents(address), topic, 0);
         messages += stored;
         unread.replaceAll(
                 (group, sum) -> sum + (readers.contains(group) ? lag(address, group) : stored));
@@ -61,8 +58,7 @@ final class DeletionPreview {
 
     private long lag(String address, String group) {
         return admin.backlog().onBroker(address, group, topic).stream()
-                .map(TopicLag::lag)
-                .mapToLong(it -> it.behind() + it.unreadable() + it.waitingRetries().orElse(0))
+                .mapToLong(it -> it.lag().unconsumed())
                 .sum();
     }
 

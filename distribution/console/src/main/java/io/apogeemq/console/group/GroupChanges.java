@@ -215,21 +215,14 @@ public final class GroupChanges {
     }
 
     private static void requireAllRead(Call call, GroupDeletion deletion, Change change) {
-        long unread = 0;
-        for (String address : change.addresses()) {
-            Asked<Long> here = Asked.of(address, () -> deletion.unreadOn(address));
-            unread +=
-                    here.answer()
-                            .orElseThrow(
-                                    () ->
-                                            new HttpError(
-                                                    here.isDenied() ? 403 : 503,
-                                                    call.ui()
-                                                            .t(
-                                                                    "group.delete.unknown",
-                                                                    change.nameOf(address),
-                                                                    here.problem())));
+        Asked<Long> asked = deletion.unreadOn(change.addresses());
+        if (asked.answer().isEmpty()) {
+            String broker = change.nameOf(asked.server());
+            throw new HttpError(
+                    asked.isDenied() ? 403 : 503,
+                    call.ui().t("group.delete.unknown", broker, asked.problem()));
         }
+        long unread = asked.answer().get();
         if (unread > 0) {
             throw new HttpError(409, call.ui().t("group.delete.unread", unread));
         }

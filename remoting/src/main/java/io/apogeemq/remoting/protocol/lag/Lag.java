@@ -67,6 +67,11 @@ public record Lag(
         return ready + inFlight;
     }
 
+    /** The same with hidden queues and waiting retries. */
+    public long unconsumed() {
+        return behind() + unreadable + waitingRetries.orElse(0);
+    }
+
     private Lag plus(Lag other) {
         return new Lag(
                 ready + other.ready,
