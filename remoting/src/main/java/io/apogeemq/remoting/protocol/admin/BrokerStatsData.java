@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * Body of the reply to VIEW_BROKER_STATS_DATA (315).
@@ -12,11 +11,4 @@ import java.util.Objects;
 @Wire.Default
 public record BrokerStatsData(
         BrokerStatsItem statsMinute, BrokerStatsItem statsHour, BrokerStatsItem statsDay)
-        implements BoundBody {
-
-    public BrokerStatsData {
-        Objects.requireNonNull(statsMinute, "statsMinute");
-        Objects.requireNonNull(statsHour, "statsHour");
-        Objects.requireNonNull(statsDay, "statsDay");
-    }
-}
+        implements BoundBody {}

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
-import java.util.Objects;
 
 /**
  * Body of the reply to CONSUME_MESSAGE_DIRECTLY (309).
@@ -17,10 +16,4 @@ public record ConsumeMessageDirectlyResult(
         @WireEnum.Of(WireEnum.CONSUME_RESULT) String consumeResult,
         @Wire.Sparse String remark,
         @Wire.Name("spentTimeMills") @Wire.Default long spentTimeMillis) // "Mills" on the wire
-        implements BoundBody {
-
-    public ConsumeMessageDirectlyResult {
-        Objects.requireNonNull(consumeResult, "consumeResult");
-        Objects.requireNonNull(remark, "remark");
-    }
-}
+        implements BoundBody {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of QUERY_CONSUME_QUEUE (321).
@@ -13,10 +12,4 @@ import java.util.Objects;
  */
 public record QueryConsumeQueueRequestHeader(
         String topic, int queueId, long index, int count, @Wire.Sparse String consumerGroup)
-        implements BoundHeader {
-
-    public QueryConsumeQueueRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-    }
-}
+        implements BoundHeader {}

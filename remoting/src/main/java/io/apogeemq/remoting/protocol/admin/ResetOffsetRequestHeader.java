@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of INVOKE_BROKER_TO_RESET_OFFSET (222) and of its push to consumers,
@@ -17,10 +16,4 @@ public record ResetOffsetRequestHeader(
         @Wire.Default(-1) @Wire.Sparse long offset, // with queueId only
         @Wire.Default(-1) long timestamp, // -1: to the end
         @Wire.Name("isForce") boolean force)
-        implements BoundHeader {
-
-    public ResetOffsetRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(group, "group");
-    }
-}
+        implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * One finding of a store verification.
@@ -24,13 +23,4 @@ public record VerifyFinding(
         String meaning,
         String advice,
         @Wire.Default(1) long count)
-        implements BoundBody {
-
-    public VerifyFinding {
-        Objects.requireNonNull(kind, "kind");
-        Objects.requireNonNull(place, "place");
-        Objects.requireNonNull(detail, "detail");
-        Objects.requireNonNull(meaning, "meaning");
-        Objects.requireNonNull(advice, "advice");
-    }
-}
+        implements BoundBody {}

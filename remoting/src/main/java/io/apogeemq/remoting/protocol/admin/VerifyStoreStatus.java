@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Body of the reply to VERIFY_STORE (30001): the latest verification of a broker's store.
@@ -29,7 +28,6 @@ public record VerifyStoreStatus(
         implements BoundBody {
 
     public VerifyStoreStatus {
-        Objects.requireNonNull(problem, "problem");
         findings = List.copyOf(findings);
     }
 }

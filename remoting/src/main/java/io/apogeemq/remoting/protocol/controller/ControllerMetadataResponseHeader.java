@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -25,13 +24,6 @@ public record ControllerMetadataResponseHeader(
         @Wire.Sparse long term,
         @Wire.Name("newcomer") @Wire.Sparse boolean isNewcomer)
         implements BoundHeader {
-
-    public ControllerMetadataResponseHeader {
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(controllerLeaderId, "controllerLeaderId");
-        Objects.requireNonNull(controllerLeaderAddress, "controllerLeaderAddress");
-        Objects.requireNonNull(peers, "peers");
-    }
 
     /** Each member as {@code id:host:port}. */
     public List<String> peerList() {

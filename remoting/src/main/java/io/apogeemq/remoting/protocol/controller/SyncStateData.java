@@ -5,7 +5,6 @@ import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -62,7 +61,6 @@ public record SyncStateData(
             implements BoundBody {
 
         public Group {
-            Objects.requireNonNull(masterAddress, "masterAddress");
             inSyncReplicas = List.copyOf(inSyncReplicas);
             notInSyncReplicas = List.copyOf(notInSyncReplicas);
         }
@@ -91,12 +89,5 @@ public record SyncStateData(
             @Wire.Default String brokerAddress,
             boolean alive,
             @Wire.Sparse Electability electability)
-            implements BoundBody {
-
-        public Replica {
-            Objects.requireNonNull(brokerName, "brokerName");
-            Objects.requireNonNull(brokerAddress, "brokerAddress");
-            Objects.requireNonNull(electability, "electability");
-        }
-    }
+            implements BoundBody {}
 }

@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
@@ -32,10 +30,6 @@ public record CopyOrder(
     public static final String MOVE_PREFIX = "move:";
 
     public CopyOrder {
-        requireNonNull(name, "name");
-        requireNonNull(sourceBroker, "sourceBroker");
-        requireNonNull(sourceTopic, "sourceTopic");
-        requireNonNull(targetTopic, "targetTopic");
         ranges = List.copyOf(ranges);
     }
 

@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
@@ -42,9 +40,6 @@ public record CopyStatus(
     }
 
     public CopyStatus {
-        requireNonNull(order, "order");
-        requireNonNull(state, "state");
-        requireNonNull(problem, "problem");
         queues = List.copyOf(queues);
     }
 

@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 
@@ -23,13 +21,6 @@ public record DivertOrder(
         boolean force,
         boolean dryRun)
         implements BoundBody {
-
-    public DivertOrder {
-        requireNonNull(group, "group");
-        requireNonNull(topic, "topic");
-        requireNonNull(targetGroup, "targetGroup");
-        requireNonNull(targetTopic, "targetTopic");
-    }
 
     /** The name of the job on every broker. */
     public static String jobName(String group, String topic, String targetTopic) {

@@ -4,7 +4,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
-import java.util.Objects;
 
 /**
  * One connected client in the lists of connections.
@@ -19,13 +18,6 @@ public record ClientConnection(
         @Wire.Default int version, // protocol version
         @Wire.Sparse String sdkVersion) // ApogeeMQ only; empty unless it is a gRPC client
         implements BoundBody {
-
-    public ClientConnection {
-        Objects.requireNonNull(clientAddr, "clientAddr");
-        Objects.requireNonNull(clientId, "clientId");
-        Objects.requireNonNull(language, "language");
-        Objects.requireNonNull(sdkVersion, "sdkVersion");
-    }
 
     /** Its version as tools show it, such as {@code V5_1_2}. */
     public String releaseName() {

@@ -9,7 +9,6 @@ import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Body of the reply to GET_CONSUMER_CONNECTION_LIST (203): the members of a consumer group and what
@@ -29,8 +28,5 @@ public record ConsumerConnection(
     public ConsumerConnection {
         connectionSet = List.copyOf(connectionSet);
         subscriptionTable = Map.copyOf(subscriptionTable);
-        Objects.requireNonNull(consumeType, "consumeType");
-        Objects.requireNonNull(messageModel, "messageModel");
-        Objects.requireNonNull(consumeFromWhere, "consumeFromWhere");
     }
 }

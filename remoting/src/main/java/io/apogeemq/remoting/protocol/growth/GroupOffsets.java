@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -21,7 +19,6 @@ public record GroupOffsets(String group, List<Long> offsets, @Wire.Sparse List<C
     public static final long BEGIN_IF_NONE = -2;
 
     public GroupOffsets {
-        requireNonNull(group, "group");
         offsets = List.copyOf(offsets);
         finished = List.copyOf(finished);
     }

@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
@@ -68,9 +66,6 @@ public record GrowthPlan(
     }
 
     public GrowthPlan {
-        requireNonNull(command, "command");
-        requireNonNull(topic, "topic");
-        requireNonNull(intake, "intake");
         brokers = List.copyOf(brokers);
         notes = Collections.unmodifiableMap(new TreeMap<>(notes));
     }

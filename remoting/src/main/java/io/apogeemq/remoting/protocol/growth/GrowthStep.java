@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.Optional;
@@ -15,10 +13,4 @@ import java.util.Optional;
  */
 public record GrowthStep(
         GrowthPlan plan, Optional<TopicChange> change, @Wire.Name("end") boolean isEnd)
-        implements BoundBody {
-
-    public GrowthStep {
-        requireNonNull(plan, "plan");
-        requireNonNull(change, "change");
-    }
-}
+        implements BoundBody {}

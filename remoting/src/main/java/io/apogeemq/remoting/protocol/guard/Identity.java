@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.guard;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 
@@ -18,10 +16,4 @@ public record Identity(
         @Wire.Name("superUser") boolean isSuperUser,
         @Wire.Name("whiteAddress") boolean isWhiteAddress,
         @Wire.Name("limited") @Wire.Sparse boolean isLimited)
-        implements BoundBody {
-
-    public Identity {
-        requireNonNull(mode, "mode");
-        requireNonNull(user, "user");
-    }
-}
+        implements BoundBody {}

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * One consumer group in a heartbeat, with the member's subscriptions.
@@ -24,10 +23,6 @@ public record ConsumerData(
         implements BoundBody {
 
     public ConsumerData {
-        Objects.requireNonNull(groupName, "groupName");
-        Objects.requireNonNull(consumeType, "consumeType");
-        Objects.requireNonNull(messageModel, "messageModel");
-        Objects.requireNonNull(consumeFromWhere, "consumeFromWhere");
         subscriptionDataSet = List.copyOf(subscriptionDataSet);
     }
 }

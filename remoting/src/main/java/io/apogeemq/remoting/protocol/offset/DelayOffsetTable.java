@@ -4,7 +4,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.DataVersion;
 import java.util.Collections;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,7 +26,6 @@ public record DelayOffsetTable(
     public static final long UNKNOWN = -1;
 
     public DelayOffsetTable {
-        Objects.requireNonNull(dataVersion, "dataVersion");
         offsetTable = Collections.unmodifiableSortedMap(new TreeMap<>(offsetTable));
     }
 }

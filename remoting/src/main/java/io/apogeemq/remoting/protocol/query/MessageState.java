@@ -7,7 +7,6 @@ import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 
 /**
  * What has become of a message, as the reply to GET_MESSAGE_STATES (30141) lists it. A message has one state of its
@@ -64,12 +63,6 @@ public record MessageState(
         public String wireName() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
-    }
-
-    public MessageState {
-        Objects.requireNonNull(kind, "kind");
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(copyId, "copyId");
     }
 
     public static List<MessageState> listFromJson(byte[] body) {

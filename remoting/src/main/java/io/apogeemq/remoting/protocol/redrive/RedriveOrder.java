@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.redrive;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * Body of a request to start a redrive: which dead letters go where.
@@ -24,12 +23,6 @@ public record RedriveOrder(
         @Wire.Sparse long sourceEnd,
         @Wire.Sparse boolean openOnly)
         implements BoundBody {
-
-    public RedriveOrder {
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(filter, "filter");
-        Objects.requireNonNull(target, "target");
-    }
 
     /** For the broker's own dead letters. */
     public RedriveOrder(

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.redrive;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * A redrive and its progress. The broker also stores it in its topic of redrives.
@@ -32,12 +31,6 @@ public record RedriveStatus(
         @Wire.Default long skipped,
         @Wire.Default String problem)
         implements BoundBody {
-
-    public RedriveStatus {
-        Objects.requireNonNull(order, "order");
-        Objects.requireNonNull(requestedBy, "requestedBy");
-        Objects.requireNonNull(problem, "problem");
-    }
 
     public boolean isRunning() {
         return endedMillis == 0;

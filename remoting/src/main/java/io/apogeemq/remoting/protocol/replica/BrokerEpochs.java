@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.replica;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Body of the reply to GET_BROKER_EPOCH_CACHE (1007): which master has written which part of a log.
@@ -32,8 +31,6 @@ public record BrokerEpochs(
             implements BoundBody {}
 
     public BrokerEpochs {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
         epochs = List.copyOf(epochs);
     }
 }

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -48,9 +47,5 @@ public record ReplicaTables(
 
         deletedTopics = Map.copyOf(deletedTopics);
         nextOffsets = Map.copyOf(nextOffsets);
-        Objects.requireNonNull(topics, "topics");
-        Objects.requireNonNull(groups, "groups");
-        Objects.requireNonNull(consumerOffsets, "consumerOffsets");
-        Objects.requireNonNull(delayOffsets, "delayOffsets");
     }
 }

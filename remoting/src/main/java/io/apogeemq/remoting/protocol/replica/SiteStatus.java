@@ -1,7 +1,5 @@
 package io.apogeemq.remoting.protocol.replica;
 
-import static java.util.Objects.requireNonNull;
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
@@ -66,9 +64,6 @@ public record SiteStatus(
             implements BoundBody {}
 
     public SiteStatus {
-        requireNonNull(site, "site");
-        requireNonNull(lastSwitch, "lastSwitch");
-        requireNonNull(following, "following");
         nameServers = List.copyOf(nameServers);
         standbys = List.copyOf(standbys);
     }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.route;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.Collections;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,9 +24,6 @@ public record BrokerData(
     public static final long MASTER_ID = 0;
 
     public BrokerData {
-        Objects.requireNonNull(cluster, "cluster");
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(zoneName, "zoneName");
         brokerAddrs = Collections.unmodifiableSortedMap(new TreeMap<>(brokerAddrs));
     }
 

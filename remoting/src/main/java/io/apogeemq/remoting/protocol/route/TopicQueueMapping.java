@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.route;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.Collections;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -25,9 +24,6 @@ public record TopicQueueMapping(
         implements BoundBody {
 
     public TopicQueueMapping {
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(scope, "scope");
         currIdMap = Collections.unmodifiableSortedMap(new TreeMap<>(currIdMap));
     }
 }

@@ -6,7 +6,6 @@ import io.apogeemq.remoting.json.WireJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * The route of a topic: its queues on each broker, and the addresses of the brokers. Body of the
@@ -26,7 +25,6 @@ public record TopicRouteData(
     private static final int MAX_FIXED_QUEUES = 65_536;
 
     public TopicRouteData {
-        Objects.requireNonNull(orderTopicConf, "orderTopicConf");
         queueDatas = List.copyOf(queueDatas);
         brokerDatas = List.copyOf(brokerDatas);
         filterServerTable = Map.copyOf(filterServerTable);

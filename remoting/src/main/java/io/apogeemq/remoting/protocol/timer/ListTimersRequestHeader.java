@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.timer;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of LIST_TIMERS (30004), a request that only ApogeeMQ has.
@@ -18,10 +17,6 @@ public record ListTimersRequestHeader(
         @Wire.Default(Integer.MAX_VALUE) int most,
         boolean withDelayLevels)
         implements BoundHeader {
-
-    public ListTimersRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-    }
 
     public ListTimersRequestHeader(String topic, long fromSecond, int most) {
         this(topic, fromSecond, most, false);

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.timer;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * A message that waits for its delivery time.
@@ -21,12 +20,4 @@ public record WaitingTimer(
         String recallHandle,
         String offsetMsgId,
         int delayLevel)
-        implements BoundBody {
-
-    public WaitingTimer {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(msgId, "msgId");
-        Objects.requireNonNull(recallHandle, "recallHandle");
-        Objects.requireNonNull(offsetMsgId, "offsetMsgId");
-    }
-}
+        implements BoundBody {}

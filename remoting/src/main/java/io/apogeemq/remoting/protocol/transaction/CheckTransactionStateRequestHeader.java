@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.transaction;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CHECK_TRANSACTION_STATE (39), broker to producer, one-way.
@@ -20,14 +19,6 @@ public record CheckTransactionStateRequestHeader(
         implements BoundHeader {
     /** Begins the transaction id of a check whose rollback does not count. Clients repeat the id in their answer. */
     public static final String COMMIT_ONLY = "commit-only:";
-
-    public CheckTransactionStateRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(msgId, "msgId");
-        Objects.requireNonNull(transactionId, "transactionId");
-        Objects.requireNonNull(offsetMsgId, "offsetMsgId");
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
 
     /** The same check, with {@link #COMMIT_ONLY}. */
     public CheckTransactionStateRequestHeader commitOnly() {

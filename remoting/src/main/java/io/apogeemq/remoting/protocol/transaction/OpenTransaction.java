@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.transaction;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * A transaction whose producer has not yet said how it ended.
@@ -22,12 +21,4 @@ public record OpenTransaction(
         long queueOffset,
         long ageMillis,
         int checks)
-        implements BoundBody {
-
-    public OpenTransaction {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(producerGroup, "producerGroup");
-        Objects.requireNonNull(msgId, "msgId");
-        Objects.requireNonNull(offsetMsgId, "offsetMsgId");
-    }
-}
+        implements BoundBody {}
