@@ -7,6 +7,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.io.FileTrees;
 import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -20,12 +21,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -233,23 +231,7 @@ public final class QuickstartMain {
     /** Deletes the directory, and its parent if that is empty then. */
     private static void delete(Path directory) {
         try {
-            Files.walkFileTree(
-                    directory,
-                    new SimpleFileVisitor<>() {
-                        @Override
-                        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                                throws IOException {
-                            Files.delete(file);
-                            return FileVisitResult.CONTINUE;
-                        }
-
-                        @Override
-                        public FileVisitResult postVisitDirectory(Path visited, IOException e)
-                                throws IOException {
-                            Files.delete(visited);
-                            return FileVisitResult.CONTINUE;
-                        }
-                    });
+            FileTrees.delete(directory);
             try (var others = Files.list(directory.getParent())) {
                 if (others.findAny().isEmpty()) {
                     Files.delete(directory.getParent());

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.archive;
 
+import io.apogeemq.common.io.BinarySearch;
 import io.apogeemq.store.archive.DamagedObject;
 import io.apogeemq.store.archive.ObjectIndex;
 import io.apogeemq.store.archive.ObjectName;
@@ -112,17 +113,8 @@ final class Archive {
 
     /** A binary search from a number on. All objects before the result are too early, but missing ones make it lower. */
     long firstObject(Chain chain, long from, Predicate<ObjectIndex> isTooEarly) throws IOException {
-        long low = from;
-        long high = chain.end();
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            if (index(chain, middle).filter(isTooEarly).isPresent()) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return BinarySearch.first(
+                from, chain.end(), it -> index(chain, it).filter(isTooEarly).isEmpty());
     }
 
     /** The size of a range of objects, by a listing. */

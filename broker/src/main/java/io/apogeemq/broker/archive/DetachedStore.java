@@ -1,6 +1,7 @@
 package io.apogeemq.broker.archive;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.store.archive.ArchiveLocation;
 import io.apogeemq.store.archive.ObjectStore;
 import java.io.IOException;
@@ -48,12 +49,7 @@ final class DetachedStore implements ObjectStore {
     private volatile long answeredNanos;
     private final LongAdder bytesRead = new LongAdder();
     private final ExecutorService threads =
-            Executors.newCachedThreadPool(
-                    work -> {
-                        Thread thread = new Thread(work, "archive-io");
-                        thread.setDaemon(true);
-                        return thread;
-                    });
+            Executors.newCachedThreadPool(Daemons.named("archive-io"));
     private final Object openLock = new Object();
     private volatile ObjectStore opened; // null until the first call; written under openLock
 

@@ -2,6 +2,7 @@ package io.apogeemq.broker.delay;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.io.BinarySearch;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -119,15 +120,7 @@ final class TimerTally {
             return Math.max(low, end);
         }
         long high = Timers.offsetOf(low, store) < physicalOffset ? end : low;
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            if (Timers.offsetOf(middle, store) < physicalOffset) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return BinarySearch.first(low, high, it -> Timers.offsetOf(it, store) >= physicalOffset);
     }
 
     private void add(String retryTopic, SourceRecord record) {

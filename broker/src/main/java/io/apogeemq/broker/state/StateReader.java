@@ -1,5 +1,6 @@
 package io.apogeemq.broker.state;
 
+import io.apogeemq.common.io.BinarySearch;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicName;
@@ -34,15 +35,11 @@ final class StateReader {
     StateReader(MessageReads store, long from, StateRecords records) {
         this.store = store;
         this.records = records;
-        next = store.minOffset(TOPIC, 0);
-        for (long end = store.maxOffset(TOPIC, 0); next < end; ) {
-            long middle = (next + end) >>> 1;
-            if (store.physicalOffset(TOPIC, 0, middle) < from) {
-                next = middle + 1;
-            } else {
-                end = middle;
-            }
-        }
+        next =
+                BinarySearch.first(
+                        store.minOffset(TOPIC, 0),
+                        store.maxOffset(TOPIC, 0),
+                        it -> store.physicalOffset(TOPIC, 0, it) >= from);
     }
 
     boolean hasMore() {

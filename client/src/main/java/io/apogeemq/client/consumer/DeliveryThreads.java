@@ -1,5 +1,6 @@
 package io.apogeemq.client.consumer;
 
+import io.apogeemq.common.concurrent.Daemons;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,12 +36,9 @@ final class DeliveryThreads implements Executor {
                         IDLE_LIFE.toMillis(),
                         TimeUnit.MILLISECONDS,
                         new LinkedBlockingQueue<>(),
-                        task -> {
-                            String name = "consume-" + group + "-" + next.getAndIncrement();
-                            Thread thread = new Thread(task, name);
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                        task ->
+                                Daemons.thread(
+                                        "consume-" + group + "-" + next.getAndIncrement(), task));
         pool.allowCoreThreadTimeOut(true);
     }
 

@@ -55,13 +55,7 @@ public final class BoundedExecutor implements Workers {
                         IDLE_THREAD_LIFE.toMillis(),
                         TimeUnit.MILLISECONDS,
                         new SynchronousQueue<>(),
-                        task -> newThread(task, name + "-" + nextNumber.getAndIncrement()));
-    }
-
-    private static Thread newThread(Runnable task, String threadName) {
-        Thread thread = new Thread(task, threadName);
-        thread.setDaemon(true);
-        return thread;
+                        task -> Daemons.thread(name + "-" + nextNumber.getAndIncrement(), task));
     }
 
     @Override

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.apogeemq.common.concurrent.Daemons;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,16 +40,10 @@ final class DetachedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(MAX_QUEUED),
-                        DetachedAppender::newThread,
+                        Daemons.named("log"),
                         (line, pool) -> dropped.incrementAndGet());
         setContext(loggers);
         start();
-    }
-
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "log");
-        thread.setDaemon(true);
-        return thread;
     }
 
     Appender<ILoggingEvent> target() {

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.common.concurrent.FailingTasks;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -49,14 +50,7 @@ public final class RegistryThread implements Executor, AutoCloseable {
     }
 
     private static ScheduledExecutorService newThread() {
-        var thread =
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread worker = new Thread(task, NAME);
-                            worker.setDaemon(true);
-                            return worker;
-                        });
+        var thread = new ScheduledThreadPoolExecutor(1, Daemons.named(NAME));
         thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         return thread;
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.client;
 
+import io.apogeemq.common.concurrent.Daemons;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class HostNames {
                     1,
                     TimeUnit.SECONDS,
                     new SynchronousQueue<>(),
-                    HostNames::newThread);
+                    Daemons.named("resolve"));
 
     interface Dns {
         InetAddress[] ask(String host) throws UnknownHostException;
@@ -90,11 +91,5 @@ public final class HostNames {
 
     static void inBackground(Runnable lookUp) {
         THREADS.execute(lookUp);
-    }
-
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "resolve");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.machine;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.remoting.client.Caller;
@@ -61,13 +62,7 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     @Override
     public ScheduledExecutorService scheduler(String name) {
         ScheduledThreadPoolExecutor scheduler =
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread thread = new Thread(task, name);
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                new ScheduledThreadPoolExecutor(1, Daemons.named(name));
         scheduler.setRemoveOnCancelPolicy(true);
         return scheduler;
     }

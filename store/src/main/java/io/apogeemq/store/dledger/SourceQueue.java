@@ -1,5 +1,6 @@
 package io.apogeemq.store.dledger;
 
+import io.apogeemq.common.io.BinarySearch;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -172,17 +173,7 @@ public record SourceQueue(
 
         /** Binary search: the condition must hold for all units behind the first. */
         long firstWith(Predicate<Unit> condition, long below) throws IOException {
-            long low = begin;
-            long high = below;
-            while (low < high) {
-                long middle = (low + high) >>> 1;
-                if (condition.test(read(middle))) {
-                    high = middle;
-                } else {
-                    low = middle + 1;
-                }
-            }
-            return low;
+            return BinarySearch.first(begin, below, it -> condition.test(read(it)));
         }
 
         Unit read(long number) throws IOException {

@@ -2,6 +2,7 @@ package io.apogeemq.store.loss;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.loss.Loss.Cause;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,7 +163,7 @@ final class LossFile {
             }
             out.writeBoolean(loss.messages().isComplete());
         }
-        out.writeInt(crc(bytes.toByteArray(), bytes.size()));
+        out.writeInt(Crc.of(bytes.toByteArray()));
         return bytes.toByteArray();
     }
 
@@ -195,12 +195,6 @@ final class LossFile {
 
     private static boolean isIntact(byte[] content) {
         int end = content.length - Integer.BYTES;
-        return end > 0 && ByteBuffer.wrap(content).getInt(end) == crc(content, end);
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
+        return end > 0 && ByteBuffer.wrap(content).getInt(end) == Crc.of(content, end);
     }
 }

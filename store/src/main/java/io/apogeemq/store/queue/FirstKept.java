@@ -1,5 +1,6 @@
 package io.apogeemq.store.queue;
 
+import io.apogeemq.common.io.BinarySearch;
 import java.io.IOException;
 
 /**
@@ -68,22 +69,13 @@ final class FirstKept {
     }
 
     private static long search(Entries entries, long begin, long end) throws IOException {
-        long low = begin;
-        long high = end;
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            if (entries.isKept(middle)) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        if (!wasMisled(entries, begin, low)) {
-            return low;
+        long found = BinarySearch.first(begin, end, entries::isKept);
+        if (!wasMisled(entries, begin, found)) {
+            return found;
         }
         entries.onDamage();
         long at = begin;
-        while (at < low && !entries.isKept(at)) {
+        while (at < found && !entries.isKept(at)) {
             at++;
         }
         return at;

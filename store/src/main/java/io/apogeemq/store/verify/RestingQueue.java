@@ -1,5 +1,6 @@
 package io.apogeemq.store.verify;
 
+import io.apogeemq.common.io.BinarySearch;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -99,27 +100,22 @@ final class RestingQueue implements QueueView {
 
     /** Number of consecutive entries in a file. */
     private int end(Path path) throws IOException {
-        int low = 0;
-        int high = fileBytes / ConsumeQueueEntry.BYTES;
         ByteBuffer entry = ByteBuffer.allocate(ConsumeQueueEntry.BYTES);
         try (StoreFile file = files.open(path)) {
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                entry.clear();
-                int got = file.read(entry, (long) middle * ConsumeQueueEntry.BYTES);
-                meter.read(got);
-                boolean isEntry =
-                        got == ConsumeQueueEntry.BYTES
-                                && entry.getInt(ConsumeQueueEntry.RECORD_BYTES) > 0
-                                && entry.getLong(ConsumeQueueEntry.PHYSICAL_OFFSET) >= 0;
-                if (isEntry) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
-            }
+            return (int)
+                    BinarySearch.first(
+                            0,
+                            fileBytes / ConsumeQueueEntry.BYTES,
+                            it -> !hasEntry(file, it, entry));
         }
-        return low;
+    }
+
+    private boolean hasEntry(StoreFile file, long number, ByteBuffer entry) throws IOException {
+        int got = file.read(entry.clear(), number * ConsumeQueueEntry.BYTES);
+        meter.read(got);
+        return got == ConsumeQueueEntry.BYTES
+                && entry.getInt(ConsumeQueueEntry.RECORD_BYTES) > 0
+                && entry.getLong(ConsumeQueueEntry.PHYSICAL_OFFSET) >= 0;
     }
 
     @Override

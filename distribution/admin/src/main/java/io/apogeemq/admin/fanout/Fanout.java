@@ -1,5 +1,6 @@
 package io.apogeemq.admin.fanout;
 
+import io.apogeemq.common.concurrent.Daemons;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,7 +30,7 @@ public final class Fanout {
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new SynchronousQueue<>(),
-                        Fanout::daemon,
+                        Daemons.named("fanout"),
                         new ThreadPoolExecutor.CallerRunsPolicy()));
     }
 
@@ -52,11 +53,5 @@ public final class Fanout {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
-    }
-
-    private static Thread daemon(Runnable task) {
-        var thread = new Thread(task, "fanout");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -1,10 +1,9 @@
 package io.apogeemq.admin.setup;
 
+import io.apogeemq.common.io.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** A temporary folder that only its owner can enter. Closing deletes what is left of it. */
 record Scratch(Path path) implements AutoCloseable {
@@ -14,10 +13,6 @@ record Scratch(Path path) implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (Stream<Path> left = Files.walk(path)) {
-            for (Path file : left.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTrees.delete(path);
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.console.frame;
 
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Response;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32;
 
 /**
  * The scripts, stylesheets and images of the console. Only declared files are served. A URL holds
@@ -56,13 +56,12 @@ final class Assets {
     }
 
     private void add(String name, byte[] bytes, boolean isOurs) {
-        var checksum = new CRC32();
-        checksum.update(bytes);
+
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         byName.put(
                 name,
                 new Asset(
-                        "/assets/" + name + "?v=" + Long.toHexString(checksum.getValue()),
+                        "/assets/" + name + "?v=" + Integer.toHexString(Crc.of(bytes)),
                         Response.bytes(200, type, bytes)
                                 .withHeader("Cache-Control", "max-age=31536000, immutable"),
                         isOurs));

@@ -1,6 +1,7 @@
 package io.apogeemq.console.overview;
 
 import io.apogeemq.admin.census.GroupSummaries;
+import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.console.broker.Broker;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.frame.Cached;
@@ -40,12 +41,7 @@ final class Sampler {
     private final TrendPages trends;
     private final Runnable onChange;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(
-                    task -> {
-                        var sampler = new Thread(task, "console-sampler");
-                        sampler.setDaemon(true);
-                        return sampler;
-                    });
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("console-sampler"));
 
     private volatile boolean isWatched;
     private volatile long watchedNanos = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.apogeemq.compare.servers;
 
+import io.apogeemq.common.io.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The folder, ports and processes of one side. Closing it ends the processes. */
 public final class Site implements AutoCloseable {
@@ -226,10 +225,8 @@ public final class Site implements AutoCloseable {
     }
 
     private static void delete(Path tree) {
-        try (Stream<Path> files = Files.walk(tree)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            FileTrees.delete(tree);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
