@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -182,12 +183,22 @@ final class AdminCalls {
         }
     }
 
+    /** The result of a call; empty if the server does not know the request. */
+    static <T> Optional<T> ifSupported(Supplier<T> call) {
+        return unless(BrokerRefusedException::isUnsupported, call);
+    }
+
     /** The result of a call; empty if the server refuses it with {@code code}. */
     static <T> Optional<T> unless(int code, Supplier<T> call) {
+        return unless(refusal -> refusal.code() == code, call);
+    }
+
+    private static <T> Optional<T> unless(
+            Predicate<BrokerRefusedException> isExpected, Supplier<T> call) {
         try {
             return Optional.of(call.get());
         } catch (BrokerRefusedException e) {
-            if (e.code() == code) {
+            if (isExpected.test(e)) {
                 return Optional.empty();
             }
             throw e;

@@ -99,41 +99,34 @@ public final class Backlog {
      * @return empty if the broker has no such list, like RocketMQ's
      */
     public Optional<List<GroupSummary>> summaries(String brokerAddress) {
+        return AdminCalls.ifSupported(() -> allSummaries(brokerAddress));
+    }
+
+    private List<GroupSummary> allSummaries(String brokerAddress) {
         List<GroupSummary> all = new ArrayList<>();
-        try {
-            while (true) {
-                String after = all.isEmpty() ? "" : all.get(all.size() - 1).group();
-                var page =
-                        calls.ask(
-                                        "the list of groups",
-                                        brokerAddress,
-                                        RequestCode.LIST_GROUP_SUMMARIES,
-                                        new GetLagRequestHeader("", "", after, ""))
-                                .as(GroupSummaries.class);
-                all.addAll(page.groups());
-                if (page.isComplete() || page.groups().isEmpty()) {
-                    return Optional.of(List.copyOf(all));
-                }
+        while (true) {
+            String after = all.isEmpty() ? "" : all.get(all.size() - 1).group();
+            var page =
+                    calls.ask(
+                                    "the list of groups",
+                                    brokerAddress,
+                                    RequestCode.LIST_GROUP_SUMMARIES,
+                                    new GetLagRequestHeader("", "", after, ""))
+                            .as(GroupSummaries.class);
+            all.addAll(page.groups());
+            if (page.isComplete() || page.groups().isEmpty()) {
+                return List.copyOf(all);
             }
-        } catch (BrokerRefusedException e) {
-            if (e.isUnsupported()) {
-                return Optional.empty();
-            }
-            throw e;
         }
     }
 
     private LagReport collect(List<String> addresses, String group, String topic) {
         List<LagReport> parts = new ArrayList<>();
         for (String address : addresses) {
-            try {
-                parts.addAll(pages(address, GetLagRequestHeader.of(group, topic)));
-            } catch (BrokerRefusedException e) {
-                if (!e.isUnsupported()) {
-                    throw e;
-                }
-                parts.addAll(fromOffsets(address, group, topic));
-            }
+            parts.addAll(
+                    AdminCalls.ifSupported(
+                                    () -> pages(address, GetLagRequestHeader.of(group, topic)))
+                            .orElseGet(() -> fromOffsets(address, group, topic)));
         }
         return new LagReport(
                 parts.stream().flatMap(part -> part.topics().stream()).sorted(ORDER).toList(),

@@ -20,14 +20,12 @@ import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
-import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.user.PasswordComparison;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,20 +63,8 @@ public final class Inspections {
                                 RequestCode.GET_BROKER_CLUSTER_INFO,
                                 header)
                         .body();
-        List<BrokerNode> brokers = new ArrayList<>();
-        for (BrokerData broker :
-                new TreeMap<>(ClusterInfo.fromJson(body).brokerAddrTable()).values()) {
-            broker.brokerAddrs()
-                    .forEach(
-                            (id, address) ->
-                                    brokers.add(
-                                            new BrokerNode(
-                                                    broker.cluster(),
-                                                    broker.brokerName(),
-                                                    id,
-                                                    address)));
-        }
-        return List.copyOf(brokers);
+        return BrokerNode.membersOf(
+                new TreeMap<>(ClusterInfo.fromJson(body).brokerAddrTable()).values());
     }
 
     /** The broker names that one NameServer has lost. RocketMQ's NameServers refuse this. */

@@ -21,7 +21,6 @@ import io.apogeemq.remoting.protocol.query.MessageEvent;
 import io.apogeemq.remoting.protocol.query.MessageState;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
-import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +33,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -73,20 +71,8 @@ public final class Messages {
      * @throws ServerUnreachableException if the broker in the id doesn't respond
      */
     public LocatedMessage at(String topic, MessageId id) {
-        List<BrokerData> brokers = topics.route(topic).brokerDatas();
+        List<BrokerNode> members = BrokerNode.membersOf(topics.route(topic).brokerDatas());
         String address = addressOf(id);
-        List<BrokerNode> members = new ArrayList<>();
-        for (BrokerData broker : brokers) {
-            broker.brokerAddrs()
-                    .forEach(
-                            (brokerId, member) ->
-                                    members.add(
-                                            new BrokerNode(
-                                                    broker.cluster(),
-                                                    broker.brokerName(),
-                                                    brokerId,
-                                                    member)));
-        }
         Optional<BrokerNode> named = named(members, id);
         return atReachableBroker(members, topic, id)
                 .orElseGet(
@@ -314,7 +300,7 @@ public final class Messages {
 
     private Optional<List<MessageExt>> findOn(
             String brokerName, String address, QueryMessageRequestHeader header, String words) {
-        return ifSupported(
+        return AdminCalls.ifSupported(
                 () -> messagesOn(brokerName, address, RequestCode.FIND_MESSAGES, header, words));
     }
 
@@ -325,7 +311,7 @@ public final class Messages {
      * @param physicalOffset of any of its records on that broker
      */
     public List<MessageState> states(String brokerAddress, long physicalOffset) {
-        return ifSupported(
+        return AdminCalls.ifSupported(
                         () ->
                                 calls.ask(
                                                 "the state of the message at offset "
@@ -343,7 +329,7 @@ public final class Messages {
      * @param physicalOffset of any of its records on that broker
      */
     public List<MessageEvent> history(String brokerAddress, long physicalOffset) {
-        return ifSupported(
+        return AdminCalls.ifSupported(
                         () ->
                                 calls.ask(
                                                 "the history of the message at offset "
@@ -353,17 +339,6 @@ public final class Messages {
                                                 new ViewMessageRequestHeader("", physicalOffset))
                                         .as(MessageEvent::listFromJson))
                 .orElse(List.of());
-    }
-
-    private static <T> Optional<T> ifSupported(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (BrokerRefusedException e) {
-            if (e.isUnsupported()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     private static boolean hasUniqueKey(MessageExt message, String key) {

@@ -99,6 +99,15 @@ public final class QueueCalls {
         }
     }
 
+    /** Releases a response of which only the code matters, and throws if that is a refusal. */
+    public static void requireSuccess(String what, String address, RemotingCommand response) {
+        try {
+            new Answer(what, address, response).orRefused();
+        } finally {
+            response.release();
+        }
+    }
+
     /** The error for a broker without a known address. */
     public static NoRouteException noAddress(MessageQueue queue) {
         return NoRouteException.noUsableBroker(

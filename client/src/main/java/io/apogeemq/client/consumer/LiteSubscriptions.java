@@ -264,17 +264,11 @@ public final class LiteSubscriptions {
                 .thenCompose(
                         request -> connections.call(master, request, connections.requestTimeout()))
                 .thenAccept(
-                        response -> {
-                            try {
-                                new QueueCalls.Answer(
-                                                "subscription to lite topics of '" + parent + "'",
-                                                master,
-                                                response)
-                                        .orRefused();
-                            } finally {
-                                response.release();
-                            }
-                        })
+                        response ->
+                                QueueCalls.requireSuccess(
+                                        "subscription to lite topics of '" + parent + "'",
+                                        master,
+                                        response))
                 .whenComplete(
                         (done, failure) -> {
                             if (change.action() == Action.COMPLETE_ADD) {

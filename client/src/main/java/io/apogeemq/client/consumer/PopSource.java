@@ -113,17 +113,11 @@ class PopSource {
     void probe() {
         call(notification(Duration.ZERO), shared.connections().requestTimeout())
                 .thenAccept(
-                        response -> {
-                            try {
-                                new QueueCalls.Answer(
-                                                "pop of topic '" + topic() + "'",
-                                                place.address(),
-                                                response)
-                                        .orRefused();
-                            } finally {
-                                response.release();
-                            }
-                        })
+                        response ->
+                                QueueCalls.requireSuccess(
+                                        "pop of topic '" + topic() + "'",
+                                        place.address(),
+                                        response))
                 .whenComplete(
                         (done, failure) -> {
                             if (failure == null) {

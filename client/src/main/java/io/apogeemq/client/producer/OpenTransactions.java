@@ -270,14 +270,7 @@ final class OpenTransactions implements TransactionMember {
 
     private static CompletableFuture<Void> confirmed(
             String address, CompletableFuture<RemotingCommand> answer) {
-        return answer.thenAccept(
-                response -> {
-                    try {
-                        new QueueCalls.Answer(WHAT, address, response).orRefused();
-                    } finally {
-                        response.release();
-                    }
-                });
+        return answer.thenAccept(response -> QueueCalls.requireSuccess(WHAT, address, response));
     }
 
     private void reportUnconfirmed(

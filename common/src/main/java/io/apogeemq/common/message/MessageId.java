@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /**
  * The offset id of a stored message: the broker's address and the physical offset.
@@ -53,6 +54,15 @@ public record MessageId(InetAddress address, int port, long physicalOffset) {
             return new MessageId(InetAddress.getByAddress(address), port, offset);
         } catch (IllegalArgumentException | UnknownHostException e) {
             throw notAnId(text);
+        }
+    }
+
+    /** Empty for any other text. A producer's id has the same length, but no port in that place. */
+    public static Optional<MessageId> tryParse(String text) {
+        try {
+            return Optional.of(parse(text)).filter(id -> id.port > 0);
+        } catch (RecordFormatException e) {
+            return Optional.empty();
         }
     }
 

@@ -227,11 +227,7 @@ final class Hearings {
 
     /** Forgets brokers that are no members any more. */
     void retain(ControllerState state) {
-        Predicate<Broker> isRemoved =
-                broker ->
-                        state.group(broker.name())
-                                .filter(it -> it.members().containsKey(broker.id()))
-                                .isEmpty();
+        Predicate<Broker> isRemoved = it -> !state.hasMember(it.name(), it.id());
         logs.keySet().removeIf(isRemoved);
         released.removeIf(isRemoved);
         memories.keySet().retainAll(state.groups().keySet());

@@ -288,11 +288,7 @@ final class Heartbeats {
 
     /** Forgets brokers that are no members any more. */
     void retain(ControllerState state) {
-        Predicate<Broker> isRemoved =
-                broker ->
-                        state.group(broker.name())
-                                .filter(it -> it.members().containsKey(broker.id()))
-                                .isEmpty();
+        Predicate<Broker> isRemoved = it -> !state.hasMember(it.name(), it.id());
         brokers.keySet().removeIf(isRemoved);
         latest.keySet().removeIf(isRemoved);
     }

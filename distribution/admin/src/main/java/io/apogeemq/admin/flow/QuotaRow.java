@@ -7,6 +7,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /** The quota of a topic or a group on one broker, as commands show it. JSON omits unset limits. */
 record QuotaRow(String kind, String name, String brokerAddress, Quota quota) implements JsonBody {
@@ -19,24 +20,17 @@ record QuotaRow(String kind, String name, String brokerAddress, Quota quota) imp
     }
 
     static void print(PrintStream out, List<QuotaRow> rows) {
-        TextTable table =
-                new TextTable()
-                        .column("#Kind", 6)
-                        .column("#Name", 24)
-                        .column("#Broker", 22)
-                        .column("#Messages/s", 12)
-                        .column("#Bytes/s", 10);
-        for (QuotaRow row : rows) {
-            long messages = row.quota.messagesPerSecond();
-            long bytes = row.quota.bytesPerSecond();
-            table.row(
-                    row.kind,
-                    row.name,
-                    row.brokerAddress,
-                    messages == Quota.UNLIMITED ? "none" : String.valueOf(messages),
-                    bytes == Quota.UNLIMITED ? "none" : ByteSize.format(bytes));
-        }
-        table.print(out);
+        TextTable.of(rows)
+                .column("#Kind", 6, QuotaRow::kind)
+                .column("#Name", 24, QuotaRow::name)
+                .column("#Broker", 22, QuotaRow::brokerAddress)
+                .column("#Messages/s", 12, it -> text(it.quota.messagesPerSecond(), Long::toString))
+                .column("#Bytes/s", 10, it -> text(it.quota.bytesPerSecond(), ByteSize::format))
+                .print(out);
+    }
+
+    private static String text(long limit, LongFunction<String> form) {
+        return limit == Quota.UNLIMITED ? "none" : form.apply(limit);
     }
 
     @Override

@@ -129,7 +129,8 @@ public final class ConsumerStates {
             boolean isBroadcasting,
             Map<String, String> failures) {
         boolean isAlike = members.stream().map(MemberState::subscriptions).distinct().count() == 1;
-        List<MessageQueue> held = members.stream().flatMap(it -> it.heldQueues().stream()).toList();
+        List<MessageQueue> held =
+                members.stream().flatMap(it -> it.info().heldQueues().stream()).toList();
         boolean isShared = !isBroadcasting && Set.copyOf(held).size() < held.size();
         call.answerMembers(
                 json ->

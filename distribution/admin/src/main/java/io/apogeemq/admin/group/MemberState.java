@@ -2,14 +2,12 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.MessageQueueJson;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,14 +21,6 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
         SortedMap<String, String> expressions = new TreeMap<>();
         info.subscriptionSet().forEach(it -> expressions.put(it.topic(), it.subString()));
         return expressions;
-    }
-
-    /** The queues that it consumes. */
-    List<MessageQueue> heldQueues() {
-        return info.mqTable().entrySet().stream()
-                .filter(it -> !it.getValue().dropped())
-                .map(Map.Entry::getKey)
-                .toList();
     }
 
     /** The section titles are those of RocketMQ's tool. */

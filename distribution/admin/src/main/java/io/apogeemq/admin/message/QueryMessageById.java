@@ -7,7 +7,6 @@ import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.Messages;
 import io.apogeemq.common.message.MessageId;
-import io.apogeemq.common.message.RecordFormatException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +91,7 @@ public final class QueryMessageById {
     private static LocatedMessage find(
             Invocation call, String topic, String id, boolean withWaiting) {
         Messages messages = call.admin().messages();
-        return place(id)
+        return MessageId.tryParse(id)
                 .flatMap(
                         place ->
                                 topic.isEmpty()
@@ -100,13 +99,5 @@ public final class QueryMessageById {
                                                 call.admin().cluster().brokers(), place)
                                         : Optional.of(messages.at(topic, place)))
                 .orElseGet(() -> MessageSearch.newest(call, topic, id, withWaiting));
-    }
-
-    static Optional<MessageId> place(String id) {
-        try {
-            return Optional.of(MessageId.parse(id)).filter(place -> place.port() > 0);
-        } catch (RecordFormatException e) {
-            return Optional.empty(); // so it is producer-assigned
-        }
     }
 }

@@ -20,6 +20,7 @@ import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.Messages;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.query.MessageEvent;
 import java.io.PrintStream;
@@ -88,7 +89,7 @@ public final class QueryMessageTrace {
                         attempt(
                                 failures,
                                 () ->
-                                        QueryMessageById.place(named)
+                                        MessageId.tryParse(named)
                                                 .flatMap(
                                                         it ->
                                                                 messages.atRegisteredBroker(

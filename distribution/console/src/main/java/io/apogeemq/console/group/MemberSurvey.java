@@ -72,7 +72,7 @@ final class MemberSurvey {
                 .forEach(
                         (id, report) ->
                                 report.answer()
-                                        .map(MemberSurvey::queuesOf)
+                                        .map(ConsumerRunningInfo::heldQueues)
                                         .orElse(List.of())
                                         .forEach(
                                                 queue ->
@@ -82,13 +82,6 @@ final class MemberSurvey {
                                                                 (one, other) ->
                                                                         one + ", " + other)));
         return owners;
-    }
-
-    private static List<MessageQueue> queuesOf(ConsumerRunningInfo member) {
-        return member.mqTable().entrySet().stream()
-                .filter(row -> !row.getValue().dropped())
-                .map(Map.Entry::getKey)
-                .toList();
     }
 
     Members members() {
@@ -192,7 +185,7 @@ final class MemberSurvey {
             Map<MessageQueue, Long> lags,
             boolean isPopping) {
         Optional<ConsumerRunningInfo> report = asked.flatMap(Asked::answer);
-        Optional<List<MessageQueue>> queues = report.map(MemberSurvey::queuesOf);
+        Optional<List<MessageQueue>> queues = report.map(ConsumerRunningInfo::heldQueues);
         return new Member(
                 client.clientId(),
                 client.clientAddr(),

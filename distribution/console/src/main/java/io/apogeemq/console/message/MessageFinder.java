@@ -10,7 +10,6 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
-import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Lineup;
@@ -324,7 +323,7 @@ public final class MessageFinder {
     }
 
     private Answers<Optional<LocatedMessage>> at(Lineup brokers, String id) {
-        Optional<MessageId> place = offsetId(id);
+        Optional<MessageId> place = MessageId.tryParse(id);
         if (place.isEmpty()) {
             return new Answers<>(List.of(), Map.of(), brokers.missing());
         }
@@ -466,14 +465,5 @@ public final class MessageFinder {
                 Comparator.comparing(TopicName::isRetry).thenComparing(TopicName::isDeadLetter));
         topics.addAll(PENDING_TOPICS);
         return topics;
-    }
-
-    /** Both kinds of id have the same length; only an offset id has a port in its place. */
-    private static Optional<MessageId> offsetId(String id) {
-        try {
-            return Optional.of(MessageId.parse(id)).filter(place -> place.port() > 0);
-        } catch (RecordFormatException e) {
-            return Optional.empty();
-        }
     }
 }

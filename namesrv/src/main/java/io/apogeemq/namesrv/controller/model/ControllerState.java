@@ -36,6 +36,10 @@ public final class ControllerState implements JsonBody {
         return Optional.ofNullable(groups.get(brokerName));
     }
 
+    public boolean hasMember(String brokerName, long id) {
+        return group(brokerName).filter(it -> it.members().containsKey(id)).isPresent();
+    }
+
     public StoredPlan plan() {
         return plan;
     }

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -33,6 +32,13 @@ public record ConsumerRunningInfo(
         mqPopTable = Collections.unmodifiableSortedMap(new TreeMap<>(mqPopTable));
         statusTable = Map.copyOf(statusTable);
         userConsumerInfo = Map.copyOf(userConsumerInfo);
-        Objects.requireNonNull(jstack, "jstack");
+    }
+
+    /** The queues that the member consumes. */
+    public List<MessageQueue> heldQueues() {
+        return mqTable.entrySet().stream()
+                .filter(it -> !it.getValue().dropped())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }
