@@ -13,9 +13,6 @@ import java.util.OptionalInt;
  * <p>Source: lite topics spec, "Attributes".
  */
 public final class LiteAttributes {
-    /** The value of {@code message.type}. */
-    public static final String MESSAGE_TYPE = "LITE";
-
     public static final String BIND_TOPIC = "lite.bind.topic";
     public static final String MODEL = "lite.sub.model";
     public static final String RESET_AT_EVICTION = "lite.sub.reset.offset.exclusive";

@@ -3,7 +3,6 @@ package io.apogeemq.common.topic;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,9 +17,6 @@ public record Deduplication(Duration window, By by) {
 
     /** Attribute: {@code id}, the default, or {@code key}. */
     public static final String BY = "dedup.by";
-
-    /** The names of its attributes. */
-    public static final List<String> ATTRIBUTES = List.of(WINDOW, BY);
 
     /** What identifies a message. */
     public enum By {

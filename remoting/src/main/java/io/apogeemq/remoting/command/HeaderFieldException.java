@@ -8,26 +8,17 @@ public final class HeaderFieldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int MAX_QUOTE = 64;
 
-    private final String field;
-
-    private HeaderFieldException(String field, String message) {
+    private HeaderFieldException(String message) {
         super(message, null, false, false);
-        this.field = field;
     }
 
     static HeaderFieldException missing(String field) {
-        return new HeaderFieldException(
-                field, "header field '" + field + "' is required but missing");
+        return new HeaderFieldException("header field '" + field + "' is required but missing");
     }
 
     static HeaderFieldException illTyped(String field, String value, String wanted) {
         String quoted = value.length() <= MAX_QUOTE ? value : value.substring(0, MAX_QUOTE) + "...";
         return new HeaderFieldException(
-                field, "header field '" + field + "' is '" + quoted + "', not " + wanted);
-    }
-
-    /** Name of the field, as on the wire. */
-    public String field() {
-        return field;
+                "header field '" + field + "' is '" + quoted + "', not " + wanted);
     }
 }

@@ -115,7 +115,7 @@ class HeaderRoundTripTest {
                                         .fields()
                                         .as(PutKvConfigRequestHeader.class));
 
-        assertEquals("key", problem.field());
+        assertEquals("header field 'key' is required but missing", problem.getMessage());
     }
 
     private static Object sendAndRead(CommandHeader header, SerializeType encoding) {

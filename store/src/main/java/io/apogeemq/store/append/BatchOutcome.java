@@ -12,12 +12,7 @@ public sealed interface BatchOutcome {
      */
     record Appended(
             long[] physicalOffsets, long firstQueueOffset, long endOffset, long storeTimestamp)
-            implements BatchOutcome {
-
-        public int messageCount() {
-            return physicalOffsets.length;
-        }
-    }
+            implements BatchOutcome {}
 
     /** Nothing was written. The reason says whether trying again can help. */
     record Refused(RefusalReason reason, String detail) implements BatchOutcome {}

@@ -9,15 +9,7 @@ import java.io.IOException;
 public final class DamagedLog extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final long physicalOffset;
-
     DamagedLog(long physicalOffset, String why) {
         super("the master's log arrived damaged at offset '" + physicalOffset + "': " + why);
-        this.physicalOffset = physicalOffset;
-    }
-
-    /** Offset of the damaged record. */
-    public long physicalOffset() {
-        return physicalOffset;
     }
 }

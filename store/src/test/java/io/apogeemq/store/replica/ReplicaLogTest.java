@@ -171,7 +171,7 @@ class ReplicaLogTest {
 
         DamagedLog e = assertThrows(DamagedLog.class, () -> receive(arrived, 0));
 
-        assertEquals(damaged, e.physicalOffset());
+        assertTrue(e.getMessage().contains("at offset '" + damaged + "'"), e.getMessage());
         assertEquals(damaged, replica.offsets().max());
         assertEquals(damaged, replica.replicaLog().restart());
         receive(log, damaged);

@@ -189,7 +189,7 @@ class DeduplicatorTest {
                                     BatchCheck.NONE));
 
             assertEquals(
-                    outcome instanceof BatchOutcome.Appended it ? it.messageCount() : -1,
+                    outcome instanceof BatchOutcome.Appended it ? it.physicalOffsets().length : -1,
                     cursor.isAtEnd(batch) ? count : -1);
         }
     }
