@@ -197,7 +197,7 @@ final class RuntimeTable {
             put(rows, StatusKeys.CONSUME_QUEUE_DISK_RATIO, -1);
             return;
         }
-        String heldBy = store.retention().holds().blockers();
+        String heldBy = String.join(", ", store.retention().holds().blockers());
         rows.put("apogee.logHeldBy", heldBy.isEmpty() ? "nothing" : heldBy);
         rows.put(
                 StatusKeys.DISK_FREE_BYTES,

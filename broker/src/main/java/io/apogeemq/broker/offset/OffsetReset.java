@@ -125,16 +125,13 @@ public final class OffsetReset {
         ResetPlan plan = new ResetPlan(progress, group, false);
         targets.forEach((queue, target) -> plan.move(queue, target, true));
         journal.change(
-                () ->
-                        plan.targets().entrySet().stream()
-                                .filter(it -> topics.apply(it.getKey()).isPresent())
-                                .flatMap(
-                                        it ->
-                                                progress
-                                                        .of(group, it.getKey())
-                                                        .moveTo(it.getValue())
-                                                        .stream())
-                                .toList());
+                () -> {
+                    List<StateEntry> entries = new ArrayList<>();
+                    plan.targets().keySet().removeIf(it -> topics.apply(it).isEmpty());
+                    plan.targets()
+                            .forEach((it, to) -> entries.addAll(progress.of(group, it).moveTo(to)));
+                    return entries;
+                });
         plan.moves().forEach(move -> note(group, move, reply));
         plan.targets().keySet().forEach(topic -> wakePulls.accept(group, topic));
     }

@@ -6,6 +6,7 @@ import io.apogeemq.broker.counters.MessageType;
 import io.apogeemq.broker.flow.DiskRefusals;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -15,6 +16,7 @@ import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.append.BatchOutcome;
 import io.apogeemq.store.append.RefusalReason;
@@ -58,7 +60,7 @@ final class Appends {
     }
 
     /** A repeat needs none, since it is stored already. */
-    void requireRoom(Send send) {
+    private void requireRoom(Send send) {
         disk.requireRoom(send.topic.topicName(), send.request, send.reply);
     }
 
@@ -141,7 +143,23 @@ final class Appends {
         stats.sent(batch.topic(), send.appended.physicalOffsets(), send.appended.endOffset());
     }
 
-    static void requireStored(AppendReceipt receipt) {
+    AppendReceipt appendPacked(Send send, int messages) {
+        requireRoom(send);
+        BatchAppendRequest batch = send.batch;
+        int sysFlag = batch.sysFlag() & ~SysFlag.IN_PACKED_TOPIC;
+        AppendRequest record =
+                send.asRecord(
+                        batch.topic(), send.queueId, sysFlag, batch.storeHost(), batch.encoded());
+        store.stagePacked(record, messages, send.receipt);
+        requireStored(send.receipt);
+        if (send.thread != Send.On.IO) {
+            store.publish();
+        }
+        stats.sentPacked(batch.topic(), messages, send.receipt.recordBytes());
+        return send.receipt;
+    }
+
+    private static void requireStored(AppendReceipt receipt) {
         if (!receipt.isStored()) {
             throw refused(receipt.reason(), receipt.detail());
         }

@@ -1,7 +1,5 @@
 package io.apogeemq.broker.send;
 
-import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.SendRequests;
 import io.apogeemq.broker.send.dedup.FirstCopy;
 import io.apogeemq.common.message.BatchDecoder;
@@ -10,10 +8,7 @@ import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
-import io.apogeemq.store.append.AppendRequest;
-import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.commitlog.LightQueues;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -27,22 +22,20 @@ import java.util.function.Supplier;
  */
 final class PackedSend {
 
-    private final MessageStore store;
-    private final BrokerStats stats;
+    private final Appends appends;
     private final Supplier<SendConfig> config;
     private final Repeats repeats;
     private final Receipts receipts;
     private final BatchedWaits waits;
 
     PackedSend(
-            Core core,
+            Appends appends,
             Supplier<SendConfig> config,
             Repeats repeats,
             Receipts receipts,
             BatchedWaits waits) {
         this.waits = waits;
-        this.store = core.host().store();
-        this.stats = core.stats().counters();
+        this.appends = appends;
         this.config = config;
         this.repeats = repeats;
         this.receipts = receipts;
@@ -73,7 +66,7 @@ final class PackedSend {
         }
         FirstCopy first = send.firstCopy;
         if (first == null) {
-            AppendReceipt stored = append(send, messages);
+            AppendReceipt stored = appends.appendPacked(send, messages);
             receipts.ofBatch(
                     send,
                     offsets(send, stored.physicalOffset(), messages),
@@ -85,21 +78,6 @@ final class PackedSend {
                     offsets(send, MessageId.parse(first.offsetId()).physicalOffset(), messages);
             receipts.ofBatch(send, offsets, first.queueOffset(), first.endOffset());
         }
-    }
-
-    private AppendReceipt append(Send send, int messages) {
-        BatchAppendRequest batch = send.batch;
-        int sysFlag = batch.sysFlag() & ~SysFlag.IN_PACKED_TOPIC;
-        AppendRequest record =
-                send.asRecord(
-                        batch.topic(), send.queueId, sysFlag, batch.storeHost(), batch.encoded());
-        store.stagePacked(record, messages, send.receipt);
-        Appends.requireStored(send.receipt);
-        if (send.thread != Send.On.IO) {
-            store.publish();
-        }
-        stats.sentPacked(batch.topic(), messages, send.receipt.recordBytes());
-        return send.receipt;
     }
 
     /** A producer that knows packed batches derives the other ids from the first. */

@@ -46,16 +46,7 @@ public final class SendFeature {
         requesters = new Requesters(core.groups().producers());
         host.onDisconnect(requesters::connectionClosed);
         var deduplicator = needs.map(it -> newDeduplicator(core, it));
-        var sends =
-                needs.map(
-                        it ->
-                                newSends(
-                                        core,
-                                        config,
-                                        it,
-                                        requesters,
-                                        deduplicator.get(),
-                                        flow.disk()));
+        var sends = needs.map(it -> newSends(core, config, it, deduplicator.get(), flow.disk()));
         var admitted =
                 sends.map(
                         it ->
@@ -90,11 +81,10 @@ public final class SendFeature {
         requesters.noteRelayed(request, sender);
     }
 
-    private static SendProcessor newSends(
+    private SendProcessor newSends(
             Core core,
             Supplier<SendConfig> config,
             Needs needs,
-            Requesters requesters,
             Deduplicator deduplicator,
             DiskRefusals disk) {
         FeatureHost host = core.host();
@@ -103,19 +93,16 @@ public final class SendFeature {
         var receipts = new Receipts(core.acks(), host.identity(), config.get());
         var startTimes = new StartTimes(host.live(), host.clock());
         core.stats().addStatusRows(startTimes::statusRows);
+        var waits = new BatchedWaits(startTimes, host.clock());
+        var appends = new Appends(core, needs.transactions, disk);
         return new SendProcessor(
                 new MessageChecks(core, config),
                 requesters,
                 new Destinations(host, config, needs.transactions, needs.timers, startTimes),
                 new LightSends(core),
-                new PackedSend(
-                        core,
-                        config,
-                        repeats,
-                        receipts,
-                        new BatchedWaits(startTimes, host.clock())),
+                new PackedSend(appends, config, repeats, receipts, waits),
                 repeats,
-                new Appends(core, needs.transactions, disk),
+                appends,
                 receipts,
                 sendOfEachThread(host, config.get(), deduplicator));
     }

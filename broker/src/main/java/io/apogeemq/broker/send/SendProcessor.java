@@ -69,7 +69,7 @@ final class SendProcessor implements RequestProcessor {
             destinations.choose(send);
             lightSends.choose(send);
             if (PackedSend.takes(send)) {
-                appends.requireRoom(send);
+
                 packed.store(send, onDedupThread);
             } else if (repeats.sortOut(send, onDedupThread)) {
                 appends.append(send);

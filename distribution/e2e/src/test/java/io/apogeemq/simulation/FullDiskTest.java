@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.group.ClientGroup;
+import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.SendHints;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.store.crash.DiskMeter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -155,6 +160,88 @@ class FullDiskTest extends ScriptedSites {
     }
 
     @Test
+    void aTopicThatIsCreatedAgainHoldsOnlyTheFilesOfItsNewMessages() {
+        start();
+        flood(FLOOD);
+        assertContains(FLOOD, east.admin("freeDisk"));
+        east.admin("deleteTopic --dropUnconsumed -c Cluster -t " + FLOOD);
+        east.send(FLOOD, PAGE);
+        east.messages(master, FLOOD);
+
+        fillTo(87);
+
+        awaitDeleted();
+    }
+
+    @Test
+    void aBroadcasterThatCameBeforeItsTopicHoldsNothing() {
+        start();
+        consumer("screens", "10.0.0.1@7#1", "BROADCASTING", "News");
+        pass(2);
+        flood("News");
+
+        fillTo(87);
+
+        awaitDeleted();
+    }
+
+    @Test
+    void theCommandNamesTimersThatFillTheLog() {
+        start();
+        east.send(FLOOD, PAGE);
+        catchUp("drain", FLOOD);
+        while (east.status(master).logEnd() < 4L * BrokerHost.LOG_FILE_BYTES) {
+            store(east.message(FLOOD, Map.of("TIMER_DELAY_SEC", "86400"), PAGE));
+        }
+
+        fillTo(87);
+        pass(30);
+
+        assertContains("held by timers", east.admin("freeDisk"));
+    }
+
+    @Test
+    void theRepeatOfAStoredPackedBatchIsNotRefused() {
+        start();
+        east.admin("updateTopic -c Cluster -t Packed -r 1 -w 1 -a +queue.type=BatchCQ");
+        String id = east.call(master.address(), packed()).fields().stringOr("msgId", "");
+        flood(FLOOD);
+        fillTo(91);
+        assertRefused(FLOOD, "diskSpaceWarningLevelRatio");
+
+        store(packed().withMoreFields(new SendHints(3000, id)));
+
+        assertEquals(
+                ResponseCode.SERVICE_NOT_AVAILABLE, east.call(master.address(), packed()).code());
+    }
+
+    private static RemotingCommand packed() {
+        var batch = new BatchEncoder(256);
+        batch.begin(0, new byte[] {1});
+        batch.property("UNIQ_KEY", "a");
+        batch.end();
+        var header =
+                new SendMessageRequestHeader(
+                        "p",
+                        "Packed",
+                        "TBW102",
+                        1,
+                        0,
+                        0,
+                        1,
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        true,
+                        BrokerHost.NAME);
+        return RemotingCommand.request(
+                RequestCode.SEND_BATCH_MESSAGE,
+                header.asV2(""),
+                Arrays.copyOf(batch.buffer(), batch.length()));
+    }
+
+    @Test
     void aDeletedGroupHoldsNothing() {
         assertEndsTheHold(
                 group ->
@@ -198,7 +285,7 @@ class FullDiskTest extends ScriptedSites {
         east.send("RMQ_SYS_TRACE_TOPIC", "trace");
         commit("dashboard", "RMQ_SYS_TRACE_TOPIC", 0);
         send(east, 10);
-        Caller screen = consumer("screens", "10.0.0.1@7#1", "BROADCASTING");
+        Caller screen = consumer("screens", "10.0.0.1@7#1", "BROADCASTING", ORDERS);
         pass(2);
         screen.close();
         floodThatIsRead();
@@ -212,10 +299,29 @@ class FullDiskTest extends ScriptedSites {
     }
 
     @Test
+    void aClusteringMemberHoldsItsFileThoughTheGrpcClientsOfItsGroupWouldBroadcast() {
+        start();
+        send(east, 10);
+        catchUp("billing", ORDERS);
+        commit("screens", ORDERS, 5);
+        east.admin(
+                "updateSubGroup -c Cluster -g screens --attributes +%s=true"
+                        .formatted(ClientGroup.ATTRIBUTE));
+        consumer("screens", "10.0.0.1@7#1", "CLUSTERING", ORDERS);
+        floodThatIsRead();
+
+        fillTo(87);
+
+        assertKept();
+    }
+
+    @Test
     void aToolIsNoReaderOfATopic() {
         start();
         send(east, 10);
         catchUp("TOOLS_CONSUMER", ORDERS);
+        consumer("TOOLS_CONSUMER", "10.0.0.1@7#1", "BROADCASTING", ORDERS);
+        pass(2);
         floodThatIsRead();
 
         fillTo(87);
@@ -231,7 +337,7 @@ class FullDiskTest extends ScriptedSites {
         send(east, 10);
         commit("billing", ORDERS, 0);
         floodThatIsRead();
-        consumer("billing", "10.0.0.1@7#1", "CLUSTERING");
+        consumer("billing", "10.0.0.1@7#1", "CLUSTERING", ORDERS);
         Caller listener = producer("10.0.0.1@7#2");
         Caller neighbour = producer("10.0.0.1@8#1");
 
@@ -417,13 +523,13 @@ class FullDiskTest extends ScriptedSites {
         };
     }
 
-    private Caller consumer(String group, String clientId, String model) {
+    private Caller consumer(String group, String clientId, String model, String topic) {
         return join(
                 """
                 {"clientID":"%s","consumerDataSet":[{"groupName":"%s","consumeType":"CONSUME_PASSIVELY","messageModel":"%s",
                 "consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET","subscriptionDataSet":[{"topic":"%s","subString":"*","subVersion":1}]}]}
                 """
-                        .formatted(clientId, group, model, ORDERS));
+                        .formatted(clientId, group, model, topic));
     }
 
     private Caller producer(String clientId) {

@@ -1,5 +1,6 @@
 package io.apogeemq.store.file;
 
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -14,5 +15,13 @@ public record LogHolders(String names, Set<String> clientIds) {
 
     public LogHolders {
         clientIds = Set.copyOf(clientIds);
+    }
+
+    /** Together with those of another log. */
+    public LogHolders and(LogHolders other) {
+        Set<String> ids = new HashSet<>(clientIds);
+        ids.addAll(other.clientIds);
+        String comma = names.isEmpty() || other.names.isEmpty() ? "" : ", ";
+        return new LogHolders(names + comma + other.names, ids);
     }
 }

@@ -5,8 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The other stores of a process, as one store sees them. They divide buffers and preallocated space, and
@@ -121,21 +119,9 @@ public final class Neighbours {
         holders = found;
     }
 
-    /** Those of all stores on the disk, the largest log first. */
+    /** Those of all stores on the disk, this one's first. */
     public LogHolders holders() {
-        List<Map.Entry<Long, LogHolders>> all =
-                Stream.concat(Stream.of(this), onSameDisk.stream())
-                        .map(it -> Map.entry(-it.logBytes, it.holders))
-                        .sorted(Map.Entry.comparingByKey())
-                        .toList();
-        return new LogHolders(
-                all.stream()
-                        .map(it -> it.getValue().names())
-                        .filter(it -> !it.isEmpty())
-                        .collect(Collectors.joining(", ")),
-                all.stream()
-                        .flatMap(it -> it.getValue().clientIds().stream())
-                        .collect(Collectors.toSet()));
+        return onSameDisk.stream().map(it -> it.holders).reduce(holders, LogHolders::and);
     }
 
     /** Whether this store has less than half of an equal share of the logs on its disk. */

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Keeps log files in which messages wait for their delivery. When such a file has expired, or a full
@@ -32,7 +31,7 @@ public final class LogHolds {
     private volatile long wantedBelow; // written by: retention
     private volatile long carryBelow; // written by: retention
     private volatile long dueEnd; // written by: retention
-    private volatile String blockers = ""; // written by: retention
+    private volatile List<String> blockers = List.of(); // written by: retention
     private volatile Map<String, Long> immovable = Map.of(); // written by: retention
 
     // confined to retention
@@ -100,7 +99,7 @@ public final class LogHolds {
     }
 
     /** Names of those that hold a file which is due for deletion; empty if nobody does. */
-    public String blockers() {
+    public List<String> blockers() {
         return blockers;
     }
 
@@ -142,7 +141,7 @@ public final class LogHolds {
                         : holders.values().stream()
                                 .filter(it -> it.oldestNeeded.getAsLong() < dueBelow)
                                 .toList();
-        blockers = holding.stream().map(Holder::name).collect(Collectors.joining(", "));
+        blockers = holding.stream().map(Holder::name).toList();
         boolean isPassOver = keptFrom >= passEnd;
         if (holding.isEmpty() || (isPassOver && !isNewPassUseful())) {
             wantedBelow = 0;

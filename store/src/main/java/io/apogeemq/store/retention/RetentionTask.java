@@ -24,13 +24,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -463,9 +462,11 @@ public final class RetentionTask implements AutoCloseable {
         boolean isGivenUp = isGivenUp();
         long followed = masterLogStart;
         long unreadFrom = followed == LEADS ? unread.from(isShort || isGivenUp) : 0;
-        LogHolders holders = neighbours.holders();
+        LogHolders holders =
+                new LogHolders(String.join(", ", holds.blockers()), Set.of())
+                        .and(neighbours.holders());
         guard.judge(
-                logDisk, rootDisk, now, heldBy(holders), isShort && !holders.clientIds().isEmpty());
+                logDisk, rootDisk, now, holders.names(), isShort && !holders.clientIds().isEmpty());
         guard.lendReserve(waitsForHolders, logEnd, logDisk, rootDisk, now);
         lookAtLogEnd =
                 commitLog.writtenOffset()
@@ -523,18 +524,10 @@ public final class RetentionTask implements AutoCloseable {
                         && free.isEmpty()
                         && (due.isEmpty() || !waits);
         boolean isLarge = isHeld && !expectsHandOver && !oldest.isEmpty() && !neighbours.isSmall();
-        unread.report(
-                isShort
-                        ? Optional.of(
-                                new UnreadHold.Shortage(
-                                        fuller,
-                                        (long)
-                                                ((now.refuseRatio() - fuller.usedRatio())
-                                                        * fuller.totalBytes()),
-                                        isHeld,
-                                        isLarge ? logEnd - commitLog.minOffset() : 0,
-                                        new LogHolders(heldBy(holders), holders.clientIds())))
-                        : Optional.empty());
+        long heldBytes = isLarge ? logEnd - commitLog.minOffset() : 0;
+        long roomBytes = (long) ((now.refuseRatio() - fuller.usedRatio()) * fuller.totalBytes());
+        var shortage = new UnreadHold.Shortage(fuller, roomBytes, isHeld, heldBytes, holders);
+        unread.report(isShort ? Optional.of(shortage) : Optional.empty());
         room =
                 neighbours.isStuck(isUrgent, clock.nanoTime())
                         ? DiskRoom.STUCK
@@ -551,12 +544,6 @@ public final class RetentionTask implements AutoCloseable {
         boolean isFarFromLimit = DiskRoom.of(withOneMoreFile, false, false, now) == DiskRoom.AMPLE;
         roomToLead = room == DiskRoom.AMPLE && !isFarFromLimit ? DiskRoom.TIGHT : room;
         return role == endedRoles.get() ? free : List.of(); // or it may have missed a holder
-    }
-
-    private String heldBy(LogHolders readers) {
-        return Stream.of(holds.blockers(), readers.names())
-                .filter(it -> !it.isEmpty())
-                .collect(Collectors.joining(", "));
     }
 
     private boolean isTurnOfOthers(RetentionConfig now, boolean isUrgent) {
@@ -608,7 +595,7 @@ public final class RetentionTask implements AutoCloseable {
             log.warn(
                     "the disk fills and waiting messages hold the oldest log file; they are copied"
                             + " forward, which helps unless they fill the disk heldBy={} used={}",
-                    holds.blockers(),
+                    String.join(", ", holds.blockers()),
                     logDisk.percentText());
         }
         return free;

@@ -88,13 +88,13 @@ final class LetterCarrier implements TimedWork {
 
     private List<LetterPlace> placesBelow(long physicalOffset) {
         List<LetterPlace> places = new ArrayList<>();
-        store.queueCounts()
-                .forEach(
-                        (topic, queues) -> {
-                            for (int id = 0; id < queues && LetterPlace.isOfLetters(topic); id++) {
-                                places.add(new LetterPlace(topic, id));
-                            }
-                        });
+        for (Map.Entry<String, Integer> topic : store.queueCounts().entrySet()) {
+            for (int id = 0;
+                    id < topic.getValue() && LetterPlace.isOfLetters(topic.getKey());
+                    id++) {
+                places.add(new LetterPlace(topic.getKey(), id));
+            }
+        }
         places.removeIf(it -> physicalOffset(it, 0) >= physicalOffset);
         return places;
     }
@@ -187,13 +187,7 @@ final class LetterCarrier implements TimedWork {
         QueueCursor cursor = cursor(place, from);
         QueueCursor.Step met =
                 cursor.next(
-                        Long.MAX_VALUE,
-                        found ->
-                                carry(
-                                        place,
-                                        SourceRecord.allOf(found).stream()
-                                                .filter(it -> it.physicalOffset() < below)
-                                                .toList()));
+                        Long.MAX_VALUE, found -> carry(place, SourceRecord.allOf(found), below));
         if (met == QueueCursor.Step.LOST) {
             var step = new LetterCopies(place, store, parts.letters());
             step.passed(cursor.offset() - 1, physicalOffset);
@@ -202,7 +196,8 @@ final class LetterCarrier implements TimedWork {
         return minOffset(place) > begin;
     }
 
-    private void carry(LetterPlace place, List<SourceRecord> first) {
+    private void carry(LetterPlace place, List<SourceRecord> read, long below) {
+        List<SourceRecord> first = read.stream().filter(it -> it.physicalOffset() < below).toList();
         if (TopicName.isDeadLetter(place.topic())) {
             journal.read(() -> replace(place, first, letter -> false));
         } else {

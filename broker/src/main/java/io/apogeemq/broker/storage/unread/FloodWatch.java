@@ -1,8 +1,8 @@
 package io.apogeemq.broker.storage.unread;
 
-import java.util.Comparator;
+import static java.util.Comparator.comparingDouble;
+
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -32,9 +32,13 @@ final class FloodWatch {
         }
 
         /** Messages that wait for their time count too: they are sent, and nobody has passed them. */
+        long leftSince(Traffic before) {
+            return sentMessages - before.sentMessages - Math.max(0, passed - before.passed);
+        }
+
         double addedSince(Traffic before) {
+            long left = leftSince(before);
             long messages = sentMessages - before.sentMessages;
-            long left = messages - Math.max(0, passed - before.passed);
             return left <= 0 ? 0 : (double) left * (sentBytes - before.sentBytes) / messages;
         }
     }
@@ -44,6 +48,7 @@ final class FloodWatch {
 
     private final Map<String, Traffic> atStart = new HashMap<>();
     private final Map<String, Long> unreadAtRefusal = new HashMap<>();
+    private Map<String, Traffic> topics = Map.of();
     private boolean isWatching;
 
     /** The shortage is over. */
@@ -55,62 +60,60 @@ final class FloodWatch {
 
     /** Returns the topics to refuse. The other arguments are those of {@code UnreadHold.Shortage}. */
     Set<String> judge(
-            Map<String, Traffic> topics,
+            Map<String, Traffic> now,
             boolean isHeld,
             long heldBytes,
             long roomBytes,
             long diskBytes) {
-        // A topic that is new to the shortage has added all that it was sent.
-        topics.forEach(
-                (topic, now) ->
-                        atStart.putIfAbsent(
-                                topic,
-                                isWatching
-                                        ? new Traffic(
-                                                0, 0, now.passed + now.unread - now.sentMessages, 0)
-                                        : now));
-        isWatching = true;
+        topics = now;
         unreadAtRefusal.keySet().retainAll(topics.keySet());
-        for (String topic : List.copyOf(unreadAtRefusal.keySet())) {
-            if (2 * topics.get(topic).unread < unreadAtRefusal.get(topic)) {
-                unreadAtRefusal.remove(topic);
-                atStart.put(topic, topics.get(topic));
-            }
-        }
+        topics.forEach(this::follow);
+        isWatching = true;
         if (heldBytes > 0) {
-            refuseLargest(topics, heldBytes);
+            refuseLargest(heldBytes);
         }
         if (isHeld) {
-            refuseGrowing(topics, Math.max(roomBytes / 4.0, diskBytes * LEAST_SHARE_OF_DISK));
+            refuseGrowing(Math.max(roomBytes / 4.0, diskBytes * LEAST_SHARE_OF_DISK));
         }
         return Set.copyOf(unreadAtRefusal.keySet());
     }
 
-    private void refuseLargest(Map<String, Traffic> topics, long logBytes) {
-        double largest = topics.values().stream().mapToDouble(Traffic::unreadBytes).max().orElse(0);
-        topics.forEach(
-                (topic, now) -> {
-                    if (now.unreadBytes() >= Math.max(logBytes / 4.0, largest / 2)) {
-                        unreadAtRefusal.putIfAbsent(topic, now.unread);
-                    }
-                });
+    private void follow(String topic, Traffic now) {
+        // A topic that is new to the shortage has added all that it was sent.
+        var beforeFirst = new Traffic(0, 0, now.passed + now.unread - now.sentMessages, 0);
+        atStart.putIfAbsent(topic, isWatching ? beforeFirst : now);
+        if (2 * unread(topic) < unreadAtRefusal.getOrDefault(topic, 0L)) {
+            unreadAtRefusal.remove(topic);
+            atStart.put(topic, now);
+        }
     }
 
-    private void refuseGrowing(Map<String, Traffic> topics, double allowedBytes) {
-        List<Map.Entry<String, Double>> leastFirst =
-                topics.entrySet().stream()
-                        .map(
-                                it ->
-                                        Map.entry(
-                                                it.getKey(),
-                                                it.getValue().addedSince(atStart.get(it.getKey()))))
-                        .sorted(Comparator.comparingDouble(Map.Entry::getValue))
-                        .toList();
+    /** With the timers of the shortage, which are in no queue yet. */
+    private long unread(String topic) {
+        Traffic now = topics.get(topic);
+        return Math.max(now.unread, now.leftSince(atStart.get(topic)));
+    }
+
+    private double added(String topic) {
+        return topics.get(topic).addedSince(atStart.get(topic));
+    }
+
+    private void refuseLargest(long logBytes) {
+        double largest = topics.values().stream().mapToDouble(Traffic::unreadBytes).max().orElse(0);
+        for (String topic : topics.keySet()) {
+            if (topics.get(topic).unreadBytes() >= Math.max(logBytes / 4.0, largest / 2)) {
+                unreadAtRefusal.computeIfAbsent(topic, this::unread);
+            }
+        }
+    }
+
+    private void refuseGrowing(double allowedBytes) {
         double sum = 0;
-        for (Map.Entry<String, Double> added : leastFirst) {
-            sum += added.getValue();
+        for (String topic :
+                topics.keySet().stream().sorted(comparingDouble(this::added)).toList()) {
+            sum += added(topic);
             if (sum > allowedBytes) {
-                unreadAtRefusal.putIfAbsent(added.getKey(), topics.get(added.getKey()).unread);
+                unreadAtRefusal.computeIfAbsent(topic, this::unread);
             }
         }
     }

@@ -9,7 +9,6 @@ import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.storage.unread.UnreadCensus.Holder;
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -18,12 +17,15 @@ import io.apogeemq.remoting.protocol.inspect.FreeDiskPlan;
 import io.apogeemq.remoting.protocol.inspect.LogHolder;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.retention.LogHolds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,38 +49,6 @@ final class FreeDiskProcessor {
     private final ReleaseTable releases;
     private final Runnable afterChange;
 
-    /** The queues in which one order moves groups to the end, and the topics that it releases. */
-    private final class Skips {
-        final Map<String, Map<MessageQueue, Long>> targets = new TreeMap<>(); // by group
-        final Map<String, TopicConfig> topics = new TreeMap<>();
-        long last = MessageStore.NONE; // physical offset of the newest message that is given up
-
-        Skips(FreeDiskOrder order) {
-            waiters.forEach(
-                    (topic, place) -> {
-                        if (order.names(place.group(), topic.topicName())) {
-                            add(topic, place);
-                        }
-                    });
-        }
-
-        private void add(TopicConfig topic, Place place) {
-            long end = store.maxOffset(place.topic(), place.queueId());
-            long newest = store.physicalOffset(place.topic(), place.queueId(), end - 1);
-            last = Math.max(last, Math.min(newest, store.offsets().max()));
-            if (place.group().equals(Waiters.NOBODY)) {
-                topics.put(topic.topicName(), topic);
-            } else {
-                var queue =
-                        new MessageQueue(
-                                place.topic(),
-                                core.host().identity().brokerName(),
-                                place.queueId());
-                targets.computeIfAbsent(place.group(), any -> new HashMap<>()).put(queue, end);
-            }
-        }
-    }
-
     FreeDiskProcessor(
             Core core,
             Waiters waiters,
@@ -95,7 +65,7 @@ final class FreeDiskProcessor {
 
     void preview(RemotingCommand request, Reply reply) throws IOException {
         FreeDiskOrder order = WireJson.read(request.bodyBytes(), FreeDiskOrder.class);
-        reply.succeedWith(plan(order, new Skips(order)));
+        reply.succeedWith(plan(order, placesOf(order)));
     }
 
     void free(RemotingCommand request, Reply reply) throws IOException {
@@ -104,13 +74,19 @@ final class FreeDiskProcessor {
         reply.rights().note("groups", String.join(",", order.groups()));
         Confirmations confirmations = core.state().confirmations();
         confirmations.requireReplicas();
-        var skips = new Skips(order);
-        FreeDiskPlan plan = plan(order, skips);
-        skips.targets.forEach(
-                (group, targets) -> core.offsets().resets().skipTo(group, targets, reply));
-        List<StateEntry> entries = new ArrayList<>();
-        skips.topics.forEach(
-                (name, topic) -> entries.add(releases.releasing(name, waiters.ends(topic))));
+        List<Place> places = placesOf(order);
+        FreeDiskPlan plan = plan(order, places);
+        String set = core.host().identity().brokerName();
+        Map<String, Map<MessageQueue, Long>> ends = new TreeMap<>(); // by group
+        for (Place place : places) {
+            ends.computeIfAbsent(place.group(), any -> new HashMap<>())
+                    .put(new MessageQueue(place.topic(), set, place.queueId()), end(place));
+        }
+        Set<MessageQueue> unclaimed = ends.getOrDefault(Waiters.NOBODY, Map.of()).keySet();
+        ends.remove(Waiters.NOBODY);
+        ends.forEach((group, targets) -> core.offsets().resets().skipTo(group, targets, reply));
+        List<StateEntry> entries =
+                new ArrayList<>(waiters.releasing(unclaimed.stream().map(MessageQueue::topic)));
         if (plan.freedBytes() > 0) {
             entries.add(releases.freeing(plan.logStart() + plan.freedBytes()));
         }
@@ -126,13 +102,32 @@ final class FreeDiskProcessor {
         Confirmations.answer(confirmations.confirm(), reply, plan.toJson());
     }
 
+    private List<Place> placesOf(FreeDiskOrder order) {
+        List<Place> named = new ArrayList<>();
+        waiters.forEach(
+                (topic, place) -> {
+                    if (order.names(place.group(), topic.topicName())) {
+                        named.add(place);
+                    }
+                });
+        return named;
+    }
+
+    private long end(Place place) {
+        return store.maxOffset(place.topic(), place.queueId());
+    }
+
     /** The files go up to the last message that is given up, or as far as the disk needs, unless another holder comes first. */
-    private FreeDiskPlan plan(FreeDiskOrder order, Skips skips) throws IOException {
+    private FreeDiskPlan plan(FreeDiskOrder order, List<Place> places) throws IOException {
         long logStart = store.offsets().min();
         long newestFile = census.fileStart(store.offsets().max());
         long wanted = newestFile;
         if (!order.isEmpty()) {
-            long last = Math.max(skips.last, logStart + store.retention().bytesOverLimit() - 1);
+            long last = logStart + store.retention().bytesOverLimit() - 1;
+            for (Place place : places) {
+                long newest = store.physicalOffset(place.topic(), place.queueId(), end(place) - 1);
+                last = Math.max(last, Math.min(newest, newestFile));
+            }
             wanted = last < logStart ? logStart : Math.min(newestFile, census.fileEnd(last));
         }
         List<Holder> named = new ArrayList<>();
@@ -145,8 +140,9 @@ final class FreeDiskProcessor {
             }
         }
         long below = others.isEmpty() ? wanted : census.fileStart(others.get(0).oldest());
-        List<String> work = new ArrayList<>();
-        for (Map.Entry<String, Long> hold : store.retention().holds().immovable().entrySet()) {
+        LogHolds holds = store.retention().holds();
+        Set<String> work = new TreeSet<>(holds.blockers());
+        for (Map.Entry<String, Long> hold : holds.immovable().entrySet()) {
             if (hold.getValue() < wanted) {
                 work.add(hold.getKey());
                 below = Math.min(below, census.fileStart(hold.getValue()));
@@ -162,7 +158,7 @@ final class FreeDiskProcessor {
                 named.size(),
                 rows(others),
                 others.size(),
-                work,
+                List.copyOf(work),
                 logStart,
                 order.isEmpty() ? 0 : Math.max(0, below - logStart));
     }

@@ -1,10 +1,14 @@
 package io.apogeemq.broker.storage.unread;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.Inflow;
 import io.apogeemq.broker.flow.DiskRefusals;
+import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.storage.unread.UnreadCensus.Count;
 import io.apogeemq.broker.storage.unread.UnreadCensus.Holder;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.LogHolders;
@@ -68,9 +72,8 @@ final class ShortageRule implements UnreadHold.Readers {
             UnreadHold.Unread found = find();
             store.failingTasks().succeeded(TASK);
             return found;
-        } catch (
-                UncheckedIOException
-                        e) { // expired files must still go, and a full disk must refuse
+        } catch (UncheckedIOException e) {
+            // Expired files must still go, and a full disk must refuse.
             store.failingTasks().failed(TASK, e);
             return UnreadHold.Unread.UNKNOWN;
         }
@@ -85,16 +88,10 @@ final class ShortageRule implements UnreadHold.Readers {
             recountNanos = began + (clock.nanoTime() - began) * REST_FACTOR;
         }
         List<Holder> oldest = ofOldestFile();
+        ConsumerGroups consumers = core.groups().consumers();
         Set<String> clientIds =
                 oldest.stream()
-                        .flatMap(
-                                it ->
-                                        core
-                                                .groups()
-                                                .consumers()
-                                                .find(it.group())
-                                                .clientIds()
-                                                .stream())
+                        .flatMap(it -> consumers.find(it.group()).clientIds().stream())
                         .limit(MAX_CLIENTS)
                         .collect(Collectors.toSet());
         return new UnreadHold.Unread(count.unreadFrom(), new LogHolders(names(oldest), clientIds));
@@ -172,28 +169,18 @@ final class ShortageRule implements UnreadHold.Readers {
         Map<String, Long> unread = new HashMap<>();
         count.holders().forEach(it -> unread.merge(it.topic(), it.messages(), Math::max));
         Map<String, FloodWatch.Traffic> all = new HashMap<>();
-        core.stats()
-                .counters()
-                .inflows()
-                .forEach(
-                        (name, sent) -> {
-                            var topic = core.topics().configs().find(name).orElse(null);
-                            if (topic != null
-                                    && TopicName.isSendable(name)
-                                    && !TopicName.isRetry(name)
-                                    && !TopicName.isDeadLetter(name)) {
-                                long stored =
-                                        waiters.ends(topic).stream().mapToLong(it -> it).sum();
-                                long left = unread.getOrDefault(name, 0L);
-                                all.put(
-                                        name,
-                                        new FloodWatch.Traffic(
-                                                sent.messages(),
-                                                sent.bytes(),
-                                                stored - left,
-                                                left));
-                            }
-                        });
+        for (Map.Entry<String, Inflow> each : core.stats().counters().inflows().entrySet()) {
+            String name = each.getKey();
+            TopicConfig topic = core.topics().configs().find(name).orElse(null);
+            if (topic != null
+                    && TopicName.isSendable(name)
+                    && GroupName.ofRetryOrDeadLetterTopic(name).isEmpty()) {
+                Inflow sent = each.getValue();
+                long left = unread.getOrDefault(name, 0L);
+                long passed = waiters.ends(topic).stream().mapToLong(it -> it).sum() - left;
+                all.put(name, new FloodWatch.Traffic(sent.messages(), sent.bytes(), passed, left));
+            }
+        }
         return all;
     }
 }

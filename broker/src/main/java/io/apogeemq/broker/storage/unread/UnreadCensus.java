@@ -52,19 +52,16 @@ final class UnreadCensus {
     Count count() {
         long seenBelow = store.dispatched().value();
         long logStart = store.offsets().min();
-        Map<Place, Long> before = known;
+
         Map<Place, Long> found = new HashMap<>();
         Map<List<String>, Holder> holders = new HashMap<>();
         waiters.forEach(
                 (topic, place) -> {
-                    var message =
-                            new Place(
-                                    Waiters.NOBODY, place.topic(), place.queueId(), place.offset());
+                    String queue = place.topic();
+                    var message = new Place(Waiters.NOBODY, queue, place.queueId(), place.offset());
                     long oldest =
-                            found.computeIfAbsent(
-                                    message, it -> physicalOffset(it, before, logStart));
-                    long messages =
-                            store.maxOffset(place.topic(), place.queueId()) - place.offset();
+                            found.computeIfAbsent(message, it -> physicalOffset(it, logStart));
+                    long messages = store.maxOffset(queue, place.queueId()) - place.offset();
                     if (oldest != Long.MAX_VALUE) {
                         holders.merge(
                                 List.of(place.group(), topic.topicName()),
@@ -78,8 +75,8 @@ final class UnreadCensus {
         return new Count(holders.values().stream().sorted(oldestFirst).toList(), seenBelow);
     }
 
-    private long physicalOffset(Place message, Map<Place, Long> before, long logStart) {
-        long cached = before.getOrDefault(message, MessageStore.NONE);
+    private long physicalOffset(Place message, long logStart) {
+        long cached = known.getOrDefault(message, MessageStore.NONE);
         if (cached >= logStart) {
             return cached;
         }

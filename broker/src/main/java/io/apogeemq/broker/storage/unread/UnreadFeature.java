@@ -22,8 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,6 @@ public final class UnreadFeature {
     private final Waiters waiters;
     private final UnreadCensus census;
     private final DiskRefusals refusals;
-    private final Map<String, String> newBroadcasters = new ConcurrentHashMap<>(); // by topic
 
     public UnreadFeature(Core core, ArchiveFeature archive, DiskRefusals refusals) {
         FeatureHost host = core.host();
@@ -79,14 +77,7 @@ public final class UnreadFeature {
                     rule.countAgain();
                 });
         host.onStop("unread messages", hold::askNobody);
-        core.groups().consumers().watch(this::noteIfBroadcasting);
-        Executor ifAny =
-                work -> {
-                    if (!newBroadcasters.isEmpty()) {
-                        host.admin().execute(work);
-                    }
-                };
-        host.every(RECORD_INTERVAL, "broadcast-topics", this::recordBroadcasters, ifAny);
+        host.every(RECORD_INTERVAL, "broadcast-topics", this::recordBroadcasters, host.admin());
         return new FreeDiskProcessor(core, waiters, census, releases, rule::countAgain);
     }
 
@@ -107,37 +98,19 @@ public final class UnreadFeature {
     }
 
     /** A broadcasting group has no offsets here, so only this tells its topics from those that wait for a group. */
-    private void noteIfBroadcasting(String name) {
-        ConsumerGroup group = core.groups().consumers().find(name);
-        if (group.isBroadcasting() && waiters.broadcasts(name)) {
-            for (String topic : group.subscriptions().keySet()) {
-                if (!waiters.broadcasts(releases.of(topic).broadcaster())) {
-                    newBroadcasters.put(topic, name);
-                }
+    private void recordBroadcasters() {
+        Map<String, String> byTopic = new TreeMap<>();
+        for (ConsumerGroup group : core.groups().consumers().all()) {
+            if (group.isBroadcasting() && waiters.broadcasts(group.name())) {
+                group.subscriptions().keySet().forEach(it -> byTopic.put(it, group.name()));
             }
         }
-    }
-
-    private void recordBroadcasters() {
-        Map<String, String> noted = Map.copyOf(newBroadcasters);
+        byTopic.keySet().removeIf(it -> waiters.broadcasts(releases.of(it).broadcaster()));
+        if (byTopic.isEmpty()) {
+            return;
+        }
         try {
-            core.state()
-                    .journal()
-                    .change(
-                            () ->
-                                    noted.entrySet().stream()
-                                            .filter(
-                                                    it ->
-                                                            core.topics()
-                                                                    .configs()
-                                                                    .find(it.getKey())
-                                                                    .isPresent())
-                                            .map(
-                                                    it ->
-                                                            releases.broadcasting(
-                                                                    it.getKey(), it.getValue()))
-                                            .toList());
-            noted.forEach(newBroadcasters::remove);
+            core.state().journal().change(() -> waiters.broadcasting(byTopic));
         } catch (RequestRefused e) {
             log.debug(
                     "the next run records the topics of broadcasting groups why={}",
@@ -150,12 +123,9 @@ public final class UnreadFeature {
         LightTopics light = core.topics().light();
         Stream<String> read =
                 waiters.waits(group) ? core.progress().topicsOf(group).stream() : Stream.empty();
-        return Stream.concat(read, releases.topicsBroadcastTo(group))
-                .map(it -> light.isLight(it) ? light.parentOf(it) : it)
-                .filter(it -> !TopicName.isRetry(it))
-                .distinct()
-                .flatMap(it -> core.topics().configs().find(it).stream())
-                .map(it -> releases.releasing(it.topicName(), waiters.ends(it)))
-                .toList();
+        return waiters.releasing(
+                Stream.concat(read, releases.topicsBroadcastTo(group))
+                        .map(it -> light.isLight(it) ? light.parentOf(it) : it)
+                        .filter(it -> !TopicName.isRetry(it)));
     }
 }

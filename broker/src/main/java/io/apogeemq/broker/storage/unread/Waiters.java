@@ -1,12 +1,12 @@
 package io.apogeemq.broker.storage.unread;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.offset.Progress.Place;
-import io.apogeemq.common.group.ClientGroup;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
@@ -20,6 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Decides who waits for which messages, by queue offsets. Timers, open transactions and dead letters are not among them,
@@ -62,39 +63,31 @@ final class Waiters {
 
     private void visitIfBehind(
             TopicConfig topic, Place place, BiConsumer<TopicConfig, Place> visitor) {
-        long end = store.maxOffset(place.topic(), place.queueId());
-        if (place.offset() < end) {
-            long from =
-                    Math.max(place.offset(), store.logMinOffset(place.topic(), place.queueId()));
-            if (from < end) {
-                visitor.accept(
-                        topic, new Place(place.group(), place.topic(), place.queueId(), from));
-            }
+        long from = Math.max(place.offset(), store.logMinOffset(place.topic(), place.queueId()));
+        if (from < store.maxOffset(place.topic(), place.queueId())) {
+            visitor.accept(topic, new Place(place.group(), place.topic(), place.queueId(), from));
         }
     }
 
     /** One pass over the groups: asking for the readers of each topic would take one for each. */
     private Map<String, Set<String>> readersByTopic() {
         Map<String, Set<String>> readers = new HashMap<>();
-        BiConsumer<String, Set<String>> add =
-                (group, topics) -> {
-                    if (waits(group)) {
-                        topics.forEach(
-                                it ->
-                                        readers.computeIfAbsent(it, any -> new HashSet<>())
-                                                .add(group));
-                    }
-                };
-        progress.groups().forEach(it -> add.accept(it, progress.topicsOf(it)));
-        core.groups()
-                .consumers()
-                .all()
-                .forEach(it -> add.accept(it.name(), it.subscriptions().keySet()));
-        core.groups()
-                .configs()
-                .names()
-                .forEach(it -> add.accept(it, Set.of(GroupName.retryTopic(it))));
+        for (String group : progress.groups()) {
+            addReader(readers, group, progress.topicsOf(group));
+        }
+        for (ConsumerGroup group : core.groups().consumers().all()) {
+            addReader(readers, group.name(), group.subscriptions().keySet());
+        }
+        for (String group : core.groups().configs().names()) {
+            addReader(readers, group, Set.of(GroupName.retryTopic(group)));
+        }
         return readers;
+    }
+
+    private void addReader(Map<String, Set<String>> readers, String group, Set<String> topics) {
+        if (waits(group)) {
+            topics.forEach(it -> readers.computeIfAbsent(it, any -> new HashSet<>()).add(group));
+        }
     }
 
     private void visit(TopicConfig topic, Set<String> readers, Consumer<Place> visitor) {
@@ -141,9 +134,26 @@ final class Waiters {
                 && !broadcasts(group);
     }
 
+    /** Whether a group is one of an application, and its members keep their progress themselves. */
     boolean broadcasts(String group) {
-        SubscriptionGroupConfig config = core.groups().configs().findOrNull(group);
-        return core.groups().broadcasting().contains(group) || ClientGroup.isWantedBy(config);
+        return !GroupName.isSystem(group) && core.groups().broadcasting().contains(group);
+    }
+
+    /** The entries after which the present messages of these topics wait for no first group. */
+    List<StateEntry> releasing(Stream<String> topics) {
+        return existing(topics).map(it -> releases.releasing(it.topicName(), ends(it))).toList();
+    }
+
+    /** The same for all their messages, as long as these groups broadcast. */
+    List<StateEntry> broadcasting(Map<String, String> groupsByTopic) {
+        return existing(groupsByTopic.keySet().stream())
+                .map(TopicConfig::topicName)
+                .map(it -> releases.broadcasting(it, groupsByTopic.get(it)))
+                .toList();
+    }
+
+    private Stream<TopicConfig> existing(Stream<String> topics) {
+        return topics.distinct().flatMap(it -> core.topics().configs().find(it).stream());
     }
 
     /** The next offset of each queue. */

@@ -76,6 +76,19 @@ class FloodWatchTest {
     }
 
     @Test
+    void aFloodOfTimersIsAcceptedAgainWhenHalfOfThemAreRead() {
+        add("timers", 0, 0);
+        judge(85_000);
+        topics.put("timers", new Traffic(200, 2000, 0, 0));
+        assertEquals(Set.of("timers"), judge(85_000));
+
+        topics.put("timers", new Traffic(200, 2000, 90, 0));
+        assertEquals(Set.of("timers"), judge(85_000));
+        topics.put("timers", new Traffic(200, 2000, 110, 0));
+        assertEquals(Set.of(), judge(85_000));
+    }
+
+    @Test
     void aFloodThatIsSpreadOverManyTopicsLeavesRoomForAQuietOne() {
         for (int round = 0; round < 100; round++) {
             for (int i = 0; i < 50; i++) {

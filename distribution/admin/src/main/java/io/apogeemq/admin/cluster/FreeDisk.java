@@ -18,8 +18,10 @@ import io.apogeemq.remoting.protocol.inspect.FreeDiskPlan;
 import io.apogeemq.remoting.protocol.inspect.LogHolder;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -83,17 +85,15 @@ public final class FreeDisk {
             requireKnown("topic", order.topics(), plans.values(), FreeDiskPlan::knownTopics);
             requireKnown("group", order.groups(), plans.values(), FreeDiskPlan::knownGroups);
         }
+        List<String> late = new ArrayList<>();
         if (drops) {
             targets.retain(plans.keySet());
             plans.clear();
             plans.putAll(targets.ask(it -> cluster.freeDisk(it, order)));
+            plans.keySet().stream()
+                    .filter(it -> !awaitFreed(call, it, plans.get(it)))
+                    .forEach(late::add);
         }
-        List<String> late =
-                drops
-                        ? plans.keySet().stream()
-                                .filter(it -> !awaitFreed(call, it, plans.get(it)))
-                                .toList()
-                        : List.of();
         targets.finish(
                 call,
                 json -> json.member("dryRun", !drops).objectsByName("replicaSets", plans),
@@ -138,12 +138,8 @@ public final class FreeDisk {
                 return false;
             }
             call.pause(POLL.toNanos());
-            long now =
-                    Long.parseLong(
-                            call.admin()
-                                    .cluster()
-                                    .brokerStatus(address)
-                                    .get(StatusKeys.COMMIT_LOG_MIN_OFFSET));
+            Map<String, String> status = call.admin().cluster().brokerStatus(address);
+            long now = Long.parseLong(status.get(StatusKeys.COMMIT_LOG_MIN_OFFSET));
             if (now > start) {
                 start = now;
                 movedNanos = call.clock().nanoTime();
@@ -177,8 +173,7 @@ public final class FreeDisk {
         } else if (order.isEmpty()) {
             out.println("No unread message holds a log file of " + set + " other than the newest.");
         }
-        plan.otherWork()
-                .forEach(it -> out.println("Files of " + set + " are also held by " + it + "."));
+        plan.otherWork().forEach(it -> out.println("Files of " + set + " are held by " + it + "."));
     }
 
     private static void print(PrintStream out, List<LogHolder> holders, int count) {
@@ -196,10 +191,7 @@ public final class FreeDisk {
                 .column("#LogBefore", 10, it -> ByteSize.rounded(it.bytesBefore()))
                 .print(out);
         if (count > holders.size()) {
-            out.println(
-                    "Not shown: "
-                            + (count - holders.size())
-                            + " more, whose messages are younger.");
+            out.printf("Not shown: %d more, whose messages are younger.%n", count - holders.size());
         }
     }
 }

@@ -20,6 +20,10 @@ record DiskHolders(List<Log> logs) {
         private Optional<LogHolder> holder() {
             return ofMaster.flatMap(BrokerInspection::oldestHolder);
         }
+
+        private long readBytes() {
+            return holder().map(LogHolder::bytesBefore).orElse(growth.bytes());
+        }
     }
 
     boolean isHeld() {
@@ -42,13 +46,11 @@ record DiskHolders(List<Log> logs) {
         double perHour = 0;
         long longestHeld = 0;
         for (Log log : logs) {
-            space += log.holder().map(LogHolder::bytesBefore).orElse(log.growth.bytes());
+            space += log.readBytes();
             if (log.holder().isPresent()) {
                 perHour += log.growth.perHour(isPeak);
-                longestHeld =
-                        Math.max(
-                                longestHeld,
-                                log.growth.reservedMillis() - log.holder().get().ageMillis());
+                long held = log.growth.reservedMillis() - log.holder().get().ageMillis();
+                longestHeld = Math.max(longestHeld, held);
             }
         }
         double left = space / perHour * HOUR_MILLIS;
@@ -57,24 +59,20 @@ record DiskHolders(List<Log> logs) {
 
     /** Adds the holder that keeps the most, and the command that shows the others. */
     Finding.Builder addTo(Finding.Builder finding) {
-        logs.stream()
-                .filter(it -> it.holder().isPresent())
-                .max(
-                        Comparator.comparingLong(
-                                it -> it.growth.bytes() - it.holder().get().bytesBefore()))
-                .flatMap(Log::holder)
-                .ifPresent(
-                        it -> {
-                            finding.text("heldTopic", it.topic())
-                                    .count("unread", it.messages())
-                                    .command("freeDisk");
-                            if (it.group().isEmpty()) {
-                                finding.millis("unclaimedMillis", it.ageMillis());
-                            } else {
-                                finding.text("holder", it.group())
-                                        .millis("heldMillis", it.ageMillis());
-                            }
-                        });
-        return finding;
+        LogHolder holder =
+                logs.stream()
+                        .filter(it -> it.holder().isPresent())
+                        .max(Comparator.comparingLong(it -> it.growth.bytes() - it.readBytes()))
+                        .flatMap(Log::holder)
+                        .orElse(null);
+        if (holder == null) {
+            return finding;
+        }
+        finding.text("heldTopic", holder.topic())
+                .count("unread", holder.messages())
+                .command("freeDisk");
+        return holder.group().isEmpty()
+                ? finding.millis("unclaimedMillis", holder.ageMillis())
+                : finding.text("holder", holder.group()).millis("heldMillis", holder.ageMillis());
     }
 }

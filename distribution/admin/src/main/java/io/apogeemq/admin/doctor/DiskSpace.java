@@ -62,6 +62,8 @@ final class DiskSpace implements Check {
         }
         for (List<Store> stores : byDisk.values()) {
             DiskHolders holders = holders(stores, cluster);
+            List<String> sharing =
+                    stores.stream().map(it -> it.broker.node().brokerName()).toList();
             stores.stream()
                     .filter(it -> isFull(it, holders))
                     .max(
@@ -70,20 +72,8 @@ final class DiskSpace implements Check {
                     .map(it -> full(it, stores).names("refused", holders.refusedTopics()))
                     .or(() -> filling(stores, holders))
                     .map(it -> keepsUnread(stores) ? holders.addTo(it) : it)
-                    .ifPresent(
-                            it ->
-                                    findings.add(
-                                            stores.size() == 1
-                                                    ? it
-                                                    : it.names(
-                                                            "sharing",
-                                                            stores.stream()
-                                                                    .map(
-                                                                            store ->
-                                                                                    store.broker
-                                                                                            .node()
-                                                                                            .brokerName())
-                                                                    .toList())));
+                    .map(it -> stores.size() == 1 ? it : it.names("sharing", sharing))
+                    .ifPresent(findings::add);
         }
     }
 
