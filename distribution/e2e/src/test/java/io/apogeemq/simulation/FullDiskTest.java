@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a full disk deletes and refuses under the default settings. A simulated disk stays as full as a script says. */
@@ -186,7 +187,7 @@ class FullDiskTest extends ScriptedSites {
     }
 
     @Test
-    void theCommandNamesTimersThatFillTheLog() {
+    void timersThatFillTheLogAreNamedAndGoWithTheirTopic() {
         start();
         east.send(FLOOD, PAGE);
         catchUp("drain", FLOOD);
@@ -198,6 +199,12 @@ class FullDiskTest extends ScriptedSites {
         pass(30);
 
         assertContains("held by timers", east.admin("freeDisk"));
+
+        long end = east.status(master).logEnd();
+        east.admin("deleteTopic --dropUnconsumed -c Cluster -t " + FLOOD);
+        pass(20);
+        assertTrue(
+                logStart() > end - BrokerHost.LOG_FILE_BYTES, "the files of deleted timers stay");
     }
 
     @Test
@@ -376,6 +383,40 @@ class FullDiskTest extends ScriptedSites {
         assertTrue(committed("slow", FLOOD) > first);
         assertEquals(0, committed("billing", ORDERS));
         assertEquals(sent, east.consume(sent.size()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"92, 65536", "99, 8000000"}) // with room for a new reserve, and without
+    void theCommandWorksOnADiskWhoseReserveIsGone(int percent, int reserveBytes) {
+        start();
+        flood(FLOOD);
+        fillTo(percent);
+        assertRefused(FLOOD);
+        east.admin("updateBrokerConfig -c Cluster -k diskSpaceReserve -v " + reserveBytes);
+        pass(5);
+
+        east.admin("freeDisk -t Flood --dropUnconsumed");
+
+        awaitDeleted();
+    }
+
+    @Test
+    void aListenerCanCatchUpAfterTheReserveWasUsed() {
+        start();
+        east.send("Invoices", "first");
+        catchUp("printer", "Invoices");
+        send(east, 10);
+        commit("billing", ORDERS, 0);
+        floodThatIsRead();
+        consumer("billing", "10.0.0.1@7#1", "CLUSTERING", ORDERS);
+        Caller listener = producer("10.0.0.1@7#2");
+        fillTo(92);
+        assertRefused("Invoices");
+
+        east.admin("updateBrokerConfig -c Cluster -k diskSpaceReserve -v 65536");
+        pass(5);
+
+        assertEquals(ResponseCode.SUCCESS, invoice(listener));
     }
 
     @Test

@@ -103,8 +103,8 @@ public final class DiskSpaceGuard {
     }
 
     /**
-     * Lets copies use half of the reserve while waiting messages hold the oldest file: without them
-     * a full disk stays full. Call after {@link #judge}.
+     * Lets copies use half of the reserve while waiting or unread messages hold the oldest file: without them,
+     * and the records of acknowledgements, a full disk stays full. Call after {@link #judge}.
      *
      * @param logEnd read before the disks were measured
      */
@@ -131,10 +131,13 @@ public final class DiskSpaceGuard {
     private Optional<String> problem(
             DiskUsage logDisk, DiskUsage rootDisk, RetentionConfig config) {
         DiskUsage fuller = logDisk.usedRatio() >= rootDisk.usedRatio() ? logDisk : rootDisk;
+        // First, since unread messages may keep a disk above the limit, and copies need the
+        // reserve.
+        boolean hasReserve = hasReserve(rootDisk, config);
         if (fuller.usedRatio() > config.refuseRatio()) {
             return Optional.of(fullText(fuller, config));
         }
-        if (!hasReserve(rootDisk, config)) {
+        if (!hasReserve) {
             return Optional.of(
                     "the disk of '"
                             + rootDisk.path()

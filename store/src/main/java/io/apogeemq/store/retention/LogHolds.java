@@ -98,6 +98,11 @@ public final class LogHolds {
         carriedInPass.addAndGet(recordBytes);
     }
 
+    /** Ends a pause, since messages that the last pass has copied may not be needed any more. */
+    public void endPause() {
+        carriedInPass.set(0);
+    }
+
     /** Names of those that hold a file which is due for deletion; empty if nobody does. */
     public List<String> blockers() {
         return blockers;

@@ -467,7 +467,8 @@ public final class RetentionTask implements AutoCloseable {
                         .and(neighbours.holders());
         guard.judge(
                 logDisk, rootDisk, now, holders.names(), isShort && !holders.clientIds().isEmpty());
-        guard.lendReserve(waitsForHolders, logEnd, logDisk, rootDisk, now);
+        boolean isUnread = isShort && followed == LEADS && !unread.holders().names().isEmpty();
+        guard.lendReserve(waitsForHolders || isUnread, logEnd, logDisk, rootDisk, now);
         lookAtLogEnd =
                 commitLog.writtenOffset()
                         + Math.max(LEAST_GROWTH_BYTES, logDisk.usableBytes() / 16);

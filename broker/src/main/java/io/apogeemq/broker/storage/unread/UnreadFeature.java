@@ -50,6 +50,7 @@ public final class UnreadFeature {
         census = new UnreadCensus(host.store(), waiters);
         core.holds(releases.name())
                 .deletedWithTopic(releases::entriesForDeleted)
+                .forgetsTopic(any -> host.store().retention().holds().endPause())
                 .deletedWithGroup((group, withOffsets) -> releasesOf(group));
         host.onStart(() -> host.store().retention().unread().freeBelow(releases::freeBelow));
         Optional<FreeDiskProcessor> processor = host.onMaster(this::lead);
