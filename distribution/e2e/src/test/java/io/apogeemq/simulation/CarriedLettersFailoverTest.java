@@ -46,8 +46,11 @@ class CarriedLettersFailoverTest {
         cluster.pass(5);
         cluster.limitLink(master, slave, 500_000);
 
-        cluster.brokers.forEach(it -> it.disk().fillTo(87)); // or the master hands over its lead
+        slave.disk().fillTo(87); // first, or the master hands over its lead
+        cluster.pass(15);
+        master.disk().fillTo(87);
         cluster.await("the slave has a copy", () -> copiesIn(slave) > 0);
+        assertTrue(cluster.isElected(master), "it has handed over");
         slave.disk().fillTo(slaveDiskPercent);
         cluster.await(
                 "the step is over",
