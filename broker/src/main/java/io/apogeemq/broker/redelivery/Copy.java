@@ -26,16 +26,10 @@ public record Copy(
 
     /** A copy to another queue without other changes. */
     public static Copy of(SourceRecord source, String topic, int queueId) {
-        Copy copy =
-                new Copy(
-                        source,
-                        topic,
-                        queueId,
-                        source.sysFlag() & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6),
-                        source.reconsumeTimes(),
-                        PropertyRoom.trimmed(
-                                source.encodedProperties())); // RocketMQ keeps no room for a
-        // checksum
+        int sysFlag = source.sysFlag() & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6);
+        // RocketMQ keeps no room for a checksum.
+        byte[] properties = PropertyRoom.trimmed(source.encodedProperties());
+        var copy = new Copy(source, topic, queueId, sysFlag, source.reconsumeTimes(), properties);
         // That mark is only true of the record that has it.
         return source.isCopy() ? copy.without(PropertyKeys.CARRIED_FROM) : copy;
     }

@@ -197,14 +197,10 @@ final class PropertyRewrite {
                 uniqueKeyOffset = length + valueStart - start;
                 uniqueKeyLength = valueLength;
             }
-            case START_TIME ->
-                    startTime =
-                            StartTimes.parse(
-                                    new String(
-                                            text,
-                                            valueStart,
-                                            valueLength,
-                                            StandardCharsets.US_ASCII));
+            case START_TIME -> {
+                var value = new String(text, valueStart, valueLength, StandardCharsets.US_ASCII);
+                startTime = StartTimes.parse(value);
+            }
             case SHARDING_KEY -> hasShardingKey = true;
             case PRIORITY ->
                     priority =

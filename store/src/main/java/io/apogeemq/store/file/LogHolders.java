@@ -17,6 +17,11 @@ public record LogHolders(String names, Set<String> clientIds) {
         clientIds = Set.copyOf(clientIds);
     }
 
+    /** Ends the text of a refusal; may be empty. */
+    public String cause() {
+        return names.isEmpty() ? "" : "; the oldest files are held by " + names;
+    }
+
     /** Together with those of another log. */
     public LogHolders and(LogHolders other) {
         Set<String> ids = new HashSet<>(clientIds);

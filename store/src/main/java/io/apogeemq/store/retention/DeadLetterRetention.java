@@ -4,8 +4,6 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.MessageReader;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Expires dead letters by their own age: on a quiet broker their log file stays for ever.
@@ -26,26 +24,20 @@ public final class DeadLetterRetention {
 
     /** Hides the dead letters that are older than some time, and shows all others. */
     void expire(long nowMillis, long beforeMillis) {
-        for (ConsumeQueue queue : deadLetterQueues()) {
-            if (beforeMillis < expiredBeforeMillis) {
-                queue.expireBelow(0); // the retention time was raised, or the clock set back
-            }
-            long end = reader.endOfOlder(queue, beforeMillis, nowMillis);
-            if (end > queue.firstReadable()) {
-                queue.expireBelow(end);
-            }
-        }
+        queues.forEach(queue -> expire(queue, nowMillis, beforeMillis));
         expiredBeforeMillis = beforeMillis;
     }
 
-    private List<ConsumeQueue> deadLetterQueues() {
-        List<ConsumeQueue> found = new ArrayList<>();
-        queues.forEach(
-                queue -> {
-                    if (TopicName.isDeadLetter(queue.topic())) {
-                        found.add(queue);
-                    }
-                });
-        return found;
+    private void expire(ConsumeQueue queue, long nowMillis, long beforeMillis) {
+        if (!TopicName.isDeadLetter(queue.topic())) {
+            return;
+        }
+        if (beforeMillis < expiredBeforeMillis) {
+            queue.expireBelow(0); // the retention time was raised, or the clock set back
+        }
+        long end = reader.endOfOlder(queue, beforeMillis, nowMillis);
+        if (end > queue.firstReadable()) {
+            queue.expireBelow(end);
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.store.retention;
 
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.WriteGate;
+import io.apogeemq.store.file.LogHolders;
 import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -70,25 +71,16 @@ public final class DiskSpaceGuard {
     /**
      * Refuses or accepts messages according to the disk usage.
      *
-     * @param heldBy what keeps old files from being deleted; may be empty
-     * @param hasReaders whether some of that are connected consumers, for whose sends there is a little more room
+     * @param holders of old files; there is a little more room for the sends of their connected consumers
      */
-    void judge(
-            DiskUsage logDisk,
-            DiskUsage rootDisk,
-            RetentionConfig config,
-            String heldBy,
-            boolean hasReaders) {
+    void judge(DiskUsage logDisk, DiskUsage rootDisk, RetentionConfig config, LogHolders holders) {
         lock.lock();
         try {
-            gate.leaveAjar(
-                    hasReaders
-                            && Math.max(logDisk.usedRatio(), rootDisk.usedRatio())
-                                    <= config.readersRatio());
+            double used = Math.max(logDisk.usedRatio(), rootDisk.usedRatio());
+            gate.leaveAjar(!holders.clientIds().isEmpty() && config.hasRoomForReaders(used));
             Optional<String> problem = problem(logDisk, rootDisk, config);
             if (problem.isPresent()) {
-                String cause = heldBy.isEmpty() ? "" : "; the oldest files are held by " + heldBy;
-                refuse(problem.get() + cause, !reserve.isThere(config.reserveBytes()));
+                refuse(problem.get() + holders.cause(), !reserve.isThere(config.reserveBytes()));
             } else if (isRefusing) {
                 isRefusing = false;
                 gate.resume();

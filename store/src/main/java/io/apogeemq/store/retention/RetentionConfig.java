@@ -67,9 +67,11 @@ public record RetentionConfig(
         return early == Early.ALL;
     }
 
-    /** Disk usage up to which the readers of the oldest files may go on sending. */
-    double readersRatio() {
-        return early == Early.READ ? (refuseRatio + 1) / 2 : refuseRatio;
+    /** Whether the readers of the oldest files may send at this disk usage, also if others may not. */
+    boolean hasRoomForReaders(double usedRatio) {
+        return early == Early.READ
+                && usedRatio > limitRatio()
+                && usedRatio <= (refuseRatio + 1) / 2;
     }
 
     /** Disk usage above which unexpired files are deleted or messages are refused. */

@@ -160,7 +160,7 @@ public final class RetentionTask implements AutoCloseable {
     public void start() {
         grace.keepUp();
         try {
-            guard.judge(guard.logDisk(), guard.rootDisk(), config, "", false);
+            guard.judge(guard.logDisk(), guard.rootDisk(), config, LogHolders.NONE);
             expireMessages(config);
         } catch (IOException | UncheckedIOException e) {
             log.warn("disk usage or dead letters can't be read, will retry", e);
@@ -465,8 +465,7 @@ public final class RetentionTask implements AutoCloseable {
         LogHolders holders =
                 new LogHolders(String.join(", ", holds.blockers()), Set.of())
                         .and(neighbours.holders());
-        guard.judge(
-                logDisk, rootDisk, now, holders.names(), isShort && !holders.clientIds().isEmpty());
+        guard.judge(logDisk, rootDisk, now, holders);
         boolean isUnread = isShort && followed == LEADS && !unread.holders().names().isEmpty();
         guard.lendReserve(waitsForHolders || isUnread, logEnd, logDisk, rootDisk, now);
         lookAtLogEnd =

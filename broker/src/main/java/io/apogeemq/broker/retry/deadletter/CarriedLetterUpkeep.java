@@ -145,19 +145,15 @@ final class CarriedLetterUpkeep implements TimedWork {
     /** Passes the expired letters with which a queue begins; returns whether there are any. */
     private boolean passExpired(
             LetterPlace place, long begin, long most, long before, LetterCopies step) {
-        List<SourceRecord> expired = new ArrayList<>();
-        store.queues()
-                .cursor(place.topic(), place.queueId(), begin)
-                .next(
-                        most,
-                        found -> {
-                            SourceRecord.allOf(found).stream()
-                                    .takeWhile(it -> LetterCopies.firstStoreMillis(it) < before)
-                                    .forEach(expired::add);
-                            expired.forEach(
-                                    it -> step.passed(it.queueOffset(), it.physicalOffset()));
-                        });
-        return !expired.isEmpty();
+
+        QueueCursor cursor = store.queues().cursor(place.topic(), place.queueId(), begin);
+        cursor.next(
+                most,
+                found ->
+                        SourceRecord.allOf(found).stream()
+                                .takeWhile(it -> LetterCopies.firstStoreMillis(it) < before)
+                                .forEach(it -> step.passed(it.queueOffset(), it.physicalOffset())));
+        return step.hasPassed();
     }
 
     /** Reads one part, and returns its end. */
@@ -172,10 +168,8 @@ final class CarriedLetterUpkeep implements TimedWork {
                     for (SourceRecord letter : SourceRecord.allOf(found)) {
                         long since = LetterCopies.firstStoreMillis(letter);
                         if (since < before) {
-                            expired.add(
-                                    letter.queueOffset(),
-                                    letter.queueOffset() + 1,
-                                    LetterState.DISMISSED);
+                            long at = letter.queueOffset();
+                            expired.add(at, at + 1, LetterState.DISMISSED);
                         } else if (since < letter.storeTimestamp()) {
                             times.add(since);
                         }

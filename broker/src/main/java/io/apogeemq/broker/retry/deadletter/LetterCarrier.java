@@ -3,6 +3,7 @@ package io.apogeemq.broker.retry.deadletter;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.TimedWork;
+import io.apogeemq.broker.offset.FirstOffsets;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.SourceRecord;
@@ -16,7 +17,6 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.QueueCursor;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.SourceOffset;
-import io.apogeemq.store.read.TimeBoundary;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,11 +104,7 @@ final class LetterCarrier implements TimedWork {
         long first = minOffset(place);
         if (store.ageMillis(topic, place.queueId(), first) >= reservedMillis()) {
             long expiredBefore = store.now() - reservedMillis() + 1;
-            first =
-                    Math.max(
-                            first,
-                            store.offsetByTime(
-                                    topic, place.queueId(), expiredBefore, TimeBoundary.LOWER));
+            first = FirstOffsets.at(store, topic, place.queueId(), expiredBefore);
         }
         long firstOpen = place.hasStates() ? parts.letters().states(topic).firstOpen(first) : first;
         long needed = firstOpen;
@@ -168,12 +164,11 @@ final class LetterCarrier implements TimedWork {
     }
 
     private static void count(SourceRecord letter, LetterCopies step) {
-        LetterCopies.markOf(letter)
-                .ifPresent(
-                        mark -> {
-                            step.copied(mark.queueOffset(), letter.queueOffset());
-                            step.passed(mark.queueOffset(), mark.physicalOffset());
-                        });
+        CarriedFrom mark = LetterCopies.markOf(letter).orElse(null);
+        if (mark != null) {
+            step.copied(mark.queueOffset(), letter.queueOffset());
+            step.passed(mark.queueOffset(), mark.physicalOffset());
+        }
     }
 
     /** Returns whether the queue begins later now. */

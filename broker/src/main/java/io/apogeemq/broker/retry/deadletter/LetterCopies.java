@@ -1,5 +1,8 @@
 package io.apogeemq.broker.retry.deadletter;
 
+import static io.apogeemq.broker.retry.deadletter.CarriedLetterTable.NONE;
+import static io.apogeemq.broker.retry.deadletter.CarriedLetterTable.entry;
+
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.retry.deadletter.CarriedLetterTable.Row;
 import io.apogeemq.broker.state.StateEntry;
@@ -24,7 +27,7 @@ final class LetterCopies {
     private final LetterTable letters;
     private final LetterStates originals;
     private final LetterStates.Builder ofCopies = new LetterStates.Builder();
-    private long below = CarriedLetterTable.NONE;
+    private long below = NONE;
     private long lastReplaced;
     private long copiesEnd;
 
@@ -55,6 +58,10 @@ final class LetterCopies {
         lastReplaced = physicalOffset;
     }
 
+    boolean hasPassed() {
+        return below != NONE;
+    }
+
     /** The letter at one queue offset has a copy at another. */
     void copied(long from, long to) {
         ofCopies.add(to, to + 1, originals.at(from));
@@ -72,22 +79,12 @@ final class LetterCopies {
     }
 
     private List<StateEntry> entries(Row row) {
-        if (below == CarriedLetterTable.NONE) {
-            return List.of(
-                    CarriedLetterTable.entry(
-                            place, row.with(CarriedLetterTable.NONE, row.passing())));
+        if (!hasPassed()) {
+            return List.of(entry(place, row.with(NONE, row.passing())));
         }
-        List<StateEntry> entries = new ArrayList<>();
-        entries.add(
-                CarriedLetterTable.entry(
-                        place,
-                        new Row(
-                                below,
-                                lastReplaced,
-                                copiesEnd > 0 ? copiesEnd : row.copiesEnd(),
-                                store.offsets().max(),
-                                CarriedLetterTable.NONE,
-                                row.passing())));
+        long end = copiesEnd > 0 ? copiesEnd : row.copiesEnd();
+        var after = new Row(below, lastReplaced, end, store.offsets().max(), NONE, row.passing());
+        List<StateEntry> entries = new ArrayList<>(List.of(entry(place, after)));
         if (place.hasStates()) {
             // A member of an earlier release hides nothing, but redrives no letter that has moved.
             LetterStates changes =

@@ -2,6 +2,7 @@ package io.apogeemq.broker.storage.unread;
 
 import static java.util.Comparator.comparingDouble;
 
+import io.apogeemq.store.retention.UnreadHold;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -58,22 +59,18 @@ final class FloodWatch {
         unreadAtRefusal.clear();
     }
 
-    /** Returns the topics to refuse. The other arguments are those of {@code UnreadHold.Shortage}. */
-    Set<String> judge(
-            Map<String, Traffic> now,
-            boolean isHeld,
-            long heldBytes,
-            long roomBytes,
-            long diskBytes) {
+    /** Returns the topics to refuse. */
+    Set<String> judge(Map<String, Traffic> now, UnreadHold.Shortage shortage) {
         topics = now;
         unreadAtRefusal.keySet().retainAll(topics.keySet());
         topics.forEach(this::follow);
         isWatching = true;
-        if (heldBytes > 0) {
-            refuseLargest(heldBytes);
+        if (shortage.heldBytes() > 0) {
+            refuseLargest(shortage.heldBytes());
         }
-        if (isHeld) {
-            refuseGrowing(Math.max(roomBytes / 4.0, diskBytes * LEAST_SHARE_OF_DISK));
+        if (shortage.isHeld()) {
+            double least = shortage.disk().totalBytes() * LEAST_SHARE_OF_DISK;
+            refuseGrowing(Math.max(shortage.roomBytes() / 4.0, least));
         }
         return Set.copyOf(unreadAtRefusal.keySet());
     }

@@ -12,6 +12,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.LogHolders;
+import io.apogeemq.store.retention.DiskUsage;
 import io.apogeemq.store.retention.RetentionConfig;
 import io.apogeemq.store.retention.UnreadHold;
 import java.io.UncheckedIOException;
@@ -143,25 +144,14 @@ final class ShortageRule implements UnreadHold.Readers {
     }
 
     private void refuse(UnreadHold.Shortage shortage) {
-        Set<String> topics =
-                floods.judge(
-                        traffic,
-                        shortage.isHeld(),
-                        shortage.heldBytes(),
-                        shortage.roomBytes(),
-                        shortage.disk().totalBytes());
-        String holders = shortage.holders().names();
+        DiskUsage disk = shortage.disk();
         String why =
-                "the disk of '%s' is %s full, above diskSpaceCleanForciblyRatio, and this topic adds the most unread bytes: %s%s"
-                        .formatted(
-                                shortage.disk().path(),
-                                shortage.disk().percentText(),
-                                RetentionConfig.REMEDY,
-                                holders.isEmpty()
-                                        ? ""
-                                        : "; the oldest files are held by " + holders);
+                "the disk of '%s' is %s full, above diskSpaceCleanForciblyRatio, and this topic adds the most unread bytes: "
+                                .formatted(disk.path(), disk.percentText())
+                        + RetentionConfig.REMEDY
+                        + shortage.holders().cause();
         Set<String> held = ofOldestFile().stream().map(Holder::topic).collect(Collectors.toSet());
-        refusals.begin(topics, why, shortage.holders().clientIds(), held);
+        refusals.begin(floods.judge(traffic, shortage), why, shortage.holders().clientIds(), held);
     }
 
     /** Without the topics to which consumers give messages back: refusing those would stop their groups. */

@@ -54,29 +54,18 @@ public final class UnreadFeature {
                 .deletedWithGroup((group, withOffsets) -> releasesOf(group));
         host.onStart(() -> host.store().retention().unread().freeBelow(releases::freeBelow));
         Optional<FreeDiskProcessor> processor = host.onMaster(this::lead);
-        host.serve(
-                FREE_DISK,
-                processor.<RequestProcessor>map(it -> it::free),
-                FreeDiskProcessor.TO_FREE,
-                ADMIN,
-                MASTER);
-        host.serve(
-                PREVIEW_FREE_DISK,
-                processor.<RequestProcessor>map(it -> it::preview),
-                FreeDiskProcessor.TO_PREVIEW,
-                ADMIN,
-                MASTER);
+        Optional<RequestProcessor> free = processor.map(it -> it::free);
+        Optional<RequestProcessor> preview = processor.map(it -> it::preview);
+        host.serve(FREE_DISK, free, FreeDiskProcessor.TO_FREE, ADMIN, MASTER);
+        host.serve(PREVIEW_FREE_DISK, preview, FreeDiskProcessor.TO_PREVIEW, ADMIN, MASTER);
     }
 
     private FreeDiskProcessor lead() {
         FeatureHost host = core.host();
         UnreadHold hold = host.store().retention().unread();
         var rule = new ShortageRule(core, waiters, census, refusals);
-        host.onStart(
-                () -> {
-                    hold.ask(rule);
-                    rule.countAgain();
-                });
+        host.onStart(() -> hold.ask(rule));
+        host.onStart(rule::countAgain);
         host.onStop("unread messages", hold::askNobody);
         host.every(RECORD_INTERVAL, "broadcast-topics", this::recordBroadcasters, host.admin());
         return new FreeDiskProcessor(core, waiters, census, releases, rule::countAgain);

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.storage.unread.FloodWatch.Traffic;
+import io.apogeemq.store.file.LogHolders;
+import io.apogeemq.store.retention.DiskUsage;
+import io.apogeemq.store.retention.UnreadHold.Shortage;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +34,10 @@ class FloodWatchTest {
     }
 
     private Set<String> judge(long heldBytes) {
-        refused = watch.judge(topics, true, heldBytes, roomBytes, 100_000);
+        var disk = new DiskUsage(Path.of("store"), 100_000, 10_000 + roomBytes);
+        refused =
+                watch.judge(
+                        topics, new Shortage(disk, roomBytes, true, heldBytes, LogHolders.NONE));
         return refused;
     }
 
