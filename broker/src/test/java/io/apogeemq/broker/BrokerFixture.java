@@ -302,11 +302,18 @@ public final class BrokerFixture implements AutoCloseable {
 
     /** Changes settings as an administrator does. */
     public void set(String... changes) {
+        set(CommandHeader.EMPTY, changes);
+    }
+
+    /** The same, also if that costs unconsumed messages. */
+    public void setAndDrop(String... changes) {
+        set(out -> out.put("dropUnconsumed", true), changes);
+    }
+
+    private void set(CommandHeader header, String... changes) {
         byte[] lines = String.join("\n", changes).getBytes(StandardCharsets.UTF_8);
         Answer answer =
-                call(
-                        RemotingCommand.request(
-                                RequestCode.UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, lines));
+                call(RemotingCommand.request(RequestCode.UPDATE_BROKER_CONFIG, header, lines));
         assertEquals(0, answer.code(), answer.remark());
     }
 

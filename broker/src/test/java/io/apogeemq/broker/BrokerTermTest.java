@@ -302,7 +302,16 @@ class BrokerTermTest {
     }
 
     private boolean isRefused(int code) {
-        BrokerFixture.Answer answer = call(code, "");
+        // Some permissions depend on the action, and are checked before the role.
+        BrokerFixture.Answer answer =
+                call(
+                        RemotingCommand.request(
+                                code,
+                                out -> {
+                                    out.put("action", "status");
+                                    out.put("name", "job");
+                                    out.put("group", "G");
+                                }));
         return answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE
                 && answer.remark().contains("only its master");
     }

@@ -194,7 +194,7 @@ class ReloadedSettingsTest {
                         "deleteWhen=" + (LocalTime.now().getHour() + 12) % 24)) {
             addFiles(log);
             log.skip(Duration.ofHours(2));
-            log.set(
+            log.setAndDrop(
                     "fileReservedTime=1",
                     "diskMaxUsedSpaceRatio=10",
                     "cleanResourceInterval=100",
@@ -221,6 +221,7 @@ class ReloadedSettingsTest {
 
             log.set(
                     "deleteFileBatchMax=3",
+                    "cleanFileForciblyEnable=true",
                     "diskSpaceCleanForciblyRatio=30",
                     "cleanResourceInterval=23h");
 

@@ -86,7 +86,7 @@ public final class Tenant implements AutoCloseable {
                 RemotingCommand.request(
                         RequestCode.UPDATE_AND_CREATE_TOPIC,
                         new CreateTopicRequestHeader(
-                                topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "", false)));
+                                topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "", true)));
         asRoot(
                 RemotingCommand.request(
                         RequestCode.AUTH_CREATE_USER,

@@ -135,6 +135,7 @@ class WaitingRetriesTest {
         fail(billing, 3, FIVE_HOURS);
         awaitWaitingAndReady(patient, 2, 0);
         broker.createTopic("Bulk", 1, 6);
+        billing.commit("T", 0, 1); // unread messages would keep their files
 
         long end = status("commitLogMaxOffset");
         await().atMost(Duration.ofSeconds(60))
@@ -142,6 +143,9 @@ class WaitingRetriesTest {
                 .until(
                         () -> {
                             broker.send("Bulk", 0, "", new byte[500_000]);
+
+                            new GroupDriver(broker, "bulk")
+                                    .commit("Bulk", 0, broker.maxOffset("Bulk", 0));
                             patient.report(); // the count follows each step
                             return status("commitLogMinOffset") >= end;
                         });

@@ -138,6 +138,7 @@ class BundleTest {
         messages.start();
         broker = messages.address();
         Deadline.await(() -> run(ROOT, "clusterList").out().contains(broker), () -> "no broker");
+        Deadline.await(() -> messages.health().isReady(), () -> messages.health().toString());
     }
 
     private static void logEverythingToAFile() {

@@ -167,7 +167,7 @@ class RepeatedSendsTest {
         send(BY_ID, 1, "UNIQ_KEY=b");
         Map<String, String> waiting = send(BY_ID, 1, "UNIQ_KEY=c DELAY=18");
 
-        receipt(new FlowCalls(broker).topic(BY_ID, "")); // with one queue
+        receipt(broker.createTopic(BY_ID, 1, 6));
 
         assertEquals(kept, send(BY_ID, 0, "UNIQ_KEY=a"));
         assertEquals("0:1", positions(broker.call(single(BY_ID, 0, "UNIQ_KEY=b"))));

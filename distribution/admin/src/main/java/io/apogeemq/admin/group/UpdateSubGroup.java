@@ -12,6 +12,7 @@ import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.common.group.GroupAttributes;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.GroupRetryPolicy;
+import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
@@ -77,7 +78,10 @@ public final class UpdateSubGroup {
         if (present.isEmpty() && !targets.done().isEmpty()) {
             Existence.noteCreated(call, "group", fresh.groupName());
         }
-        SubscriptionGroupConfig config = request.apply(targets.addresses().get(0));
+        SubscriptionGroupConfig config =
+                request.apply(targets.addresses().get(0)).toBuilder()
+                        .start(GroupStart.NONE)
+                        .build(); // no setting
         targets.finish(
                 call,
                 json -> json.member("group", SubscriptionGroupConfigJson.body(config)),
