@@ -7,12 +7,11 @@ import io.apogeemq.remoting.access.Administrator;
 import io.apogeemq.remoting.access.AdministratorReport;
 import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.server.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +23,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Both ends of GET_NEWER_USERS (30116), by which a broker learns the changes of users that it has missed.
  *
- * <pre>
- * request    versions        of all names that the asker has or had; without a body, no users are sent
- *            isEmpty         it also wants the users that have no version
- *            inTouchMillis   for how long commands have been able to reach it
- * response   users           each with its versions, and with "user" unless it is deleted
- *            highestVersion  of all names
- *            isWaiting       this broker has not got the cluster's users yet
- * </pre>
- *
  * <p>Threads: admin.
  */
 final class NewerUsers {
@@ -42,48 +32,31 @@ final class NewerUsers {
      * One name as another broker has it.
      *
      * @param superVersion see {@link Administrator}; 0 if it has none
+     * @param user empty if it is deleted
      */
     record Offer(
             UserVersion version, long superVersion, boolean hasTombstone, Optional<StoredUser> user)
-            implements JsonBody {
-        static Offer read(JsonObject in) {
-            return new Offer(
-                    UserVersion.read(in.requireObject("version")),
-                    in.longOr("superVersion", 0),
-                    in.booleanOr("hasTombstone", false),
-                    in.optional("user", StoredUser::read));
-        }
+            implements BoundBody {}
 
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("version", version)
-                    .member("superVersion", superVersion)
-                    .member("hasTombstone", hasTombstone);
-            user.ifPresent(it -> out.member("user", it));
-            out.endObject();
-        }
-    }
+    /**
+     * The body of a request. Without one, no users are sent.
+     *
+     * @param versions of all names that the asker has or had
+     * @param isEmpty it also wants the users that have no version
+     * @param inTouchMillis for how long commands have been able to change it
+     */
+    record Question(List<UserVersion> versions, boolean isEmpty, long inTouchMillis)
+            implements BoundBody {}
 
-    record Answer(List<Offer> users, long highestVersion, boolean isWaiting) implements JsonBody {
+    /**
+     * The body of a response.
+     *
+     * @param highestVersion of all names
+     * @param isWaiting this broker has not got the cluster's users yet
+     */
+    record Answer(List<Offer> users, long highestVersion, boolean isWaiting) implements BoundBody {
         /** Stands for the answer of a broker that does not know the request, or refuses this one. */
         static final Answer NOTHING = new Answer(List.of(), 0, false);
-
-        static Answer read(JsonObject in) {
-            return new Answer(
-                    in.arrayOrEmpty("users").toObjects(Offer::read),
-                    in.longOr("highestVersion", 0),
-                    in.booleanOr("isWaiting", false));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .objects("users", users)
-                    .member("highestVersion", highestVersion)
-                    .member("isWaiting", isWaiting)
-                    .endObject();
-        }
     }
 
     private final FeatureHost host;
@@ -107,13 +80,7 @@ final class NewerUsers {
     byte[] question(Duration inTouch) {
         UserTable.Content table = directory.view().table();
         List<UserVersion> versions = table.names().stream().map(table::versionOf).toList();
-        return WireJson.bytes(
-                out ->
-                        out.beginObject()
-                                .objects("versions", versions)
-                                .member("isEmpty", atBeginning.isEmpty())
-                                .member("inTouchMillis", inTouch.toMillis())
-                                .endObject());
+        return new Question(versions, atBeginning.isEmpty(), inTouch.toMillis()).toJson();
     }
 
     void serve(RemotingCommand request, Reply reply) {
@@ -124,34 +91,28 @@ final class NewerUsers {
             return;
         }
         long highest = table.changes().values().mapToLong(UserVersion::highest).max().orElse(0);
-        reply.succeedWith(
-                new Answer(
-                        body.length == 0 ? List.of() : offers(table, WireJson.object(body)),
-                        highest,
-                        !gate.isOpen()));
+        List<Offer> offers =
+                body.length == 0 ? List.of() : offers(table, WireJson.read(body, Question.class));
+        reply.succeedWith(new Answer(offers, highest, !gate.isOpen()));
     }
 
-    private List<Offer> offers(UserTable.Content table, JsonObject question) {
+    private List<Offer> offers(UserTable.Content table, Question question) {
         Map<String, UserVersion> theirs = new HashMap<>();
-        question.arrayOrEmpty("versions")
-                .toObjects(UserVersion::read)
-                .forEach(it -> theirs.put(it.name(), it));
-        boolean isEmpty = question.booleanOr("isEmpty", false);
+        question.versions().forEach(it -> theirs.put(it.name(), it));
         // A command that could have reached the asker has left it out on purpose.
         long ageMillis = Duration.ofNanos(host.clock().nanoTime() - beganNanos).toMillis();
-        UserTable.Content missed =
-                question.longOr("inTouchMillis", 0) > ageMillis ? atBeginning : table;
-        return missed.names().stream()
-                .filter(
-                        name ->
-                                (isEmpty && !theirs.containsKey(name))
-                                        || missed.versionOf(name)
-                                                .hasNewsFor(
-                                                        theirs.getOrDefault(
-                                                                name, UserVersion.none(name))))
-                .filter(name -> table.row(name).filter(UserTable.Row::isLocked).isEmpty())
-                .map(name -> offer(table, name))
-                .toList();
+        UserTable.Content missed = question.inTouchMillis() > ageMillis ? atBeginning : table;
+        List<Offer> offers = new ArrayList<>();
+        for (String name : missed.names()) {
+            UserVersion their = theirs.getOrDefault(name, UserVersion.none(name));
+            boolean isWanted =
+                    (question.isEmpty() && !theirs.containsKey(name))
+                            || missed.versionOf(name).hasNewsFor(their);
+            if (isWanted && table.row(name).filter(UserTable.Row::isLocked).isEmpty()) {
+                offers.add(offer(table, name));
+            }
+        }
+        return offers;
     }
 
     private Offer offer(UserTable.Content table, String name) {
@@ -171,21 +132,13 @@ final class NewerUsers {
     /** The entries that give the table what is newer in an answer. */
     List<StateEntry> missedBy(UserTable.Content table, Answer answer) {
         Set<String> known = table.names();
-        return answer.users().stream()
-                .flatMap(
-                        it ->
-                                merge(
-                                        table,
-                                        it,
-                                        atBeginning.isEmpty()
-                                                && !known.contains(it.version().name()))
-                                        .stream())
-                .toList();
+        return answer.users().stream().flatMap(it -> merge(table, known, it).stream()).toList();
     }
 
-    private List<StateEntry> merge(UserTable.Content table, Offer offer, boolean isUnknown) {
+    private List<StateEntry> merge(UserTable.Content table, Set<String> known, Offer offer) {
         UserVersion theirs = offer.version();
         String name = theirs.name();
+        boolean isUnknown = atBeginning.isEmpty() && !known.contains(name);
         UserVersion own = table.versionOf(name);
         Optional<StoredUser> old = table.row(name).map(UserTable.Row::stored);
         boolean takesAccount =
@@ -209,22 +162,17 @@ final class NewerUsers {
                     offer.hasTombstone()
                             || outside.defines(name)
                             || table.tombstones().contains(name);
-            return UserTable.dated(
+            List<StateEntry> deletion =
                     offer.superVersion() > 0
                             ? UserTable.deletion(name, offer.superVersion())
                             : List.of(
                                     couldReturn
                                             ? UserTable.tombstone(name)
-                                            : UserTable.removal(name)),
-                    merged);
+                                            : UserTable.removal(name));
+            return UserTable.dated(deletion, merged);
         }
         return sealedHere(offer.user().get())
-                .map(it -> it.withRules(rules))
-                .map(
-                        it ->
-                                offer.superVersion() > 0
-                                        ? UserTable.entry(it, offer.superVersion())
-                                        : UserTable.entry(it))
+                .map(it -> UserTable.entry(it.withRules(rules), offer.superVersion()))
                 .map(it -> UserTable.dated(List.of(it), merged))
                 .orElse(List.of());
     }

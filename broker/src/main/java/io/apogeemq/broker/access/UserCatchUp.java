@@ -1,14 +1,17 @@
 package io.apogeemq.broker.access;
 
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_NEWER_USERS;
+
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.member.MembersFile;
+import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
-import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.time.Duration;
@@ -73,14 +76,12 @@ final class UserCatchUp {
     private final NewerUsers users;
     private final UserChanges changes;
     private final Surroundings around;
-    private final OtherSets otherSets;
+    private final MembersFile otherSets;
     private final Caller client;
     private final Map<String, Long> busyUntilNanos = new ConcurrentHashMap<>(); // by what is asked
-    private final Map<String, Long> compared =
-            new ConcurrentHashMap<>(); // with inTouchNanos of then, by set
-    private volatile Optional<Set<String>> known = Optional.empty();
-    private volatile long inTouchNanos =
-            NEVER; // since when the name servers have listed this set's master
+    private final Map<String, Long> compared = new ConcurrentHashMap<>(); // inTouchNanos, by set
+
+    private volatile long inTouchNanos = NEVER; // since when commands can change this set
     private volatile boolean isLikeMaster;
     private long turnNanos; // confined to the scheduler
     private long listedNanos = NEVER; // the same
@@ -96,7 +97,8 @@ final class UserCatchUp {
         this.users = users;
         this.changes = changes;
         this.around = around;
-        this.otherSets = new OtherSets(host);
+        var file = new AtomicFile(host.store().smallFiles(), host.configDir().resolve("otherSets"));
+        this.otherSets = new MembersFile(file, host.clock(), false);
         this.client = host.machine().client();
         host.onStop("newer users", client);
         host.onStart(host.whenDue("newer-users", this::turn));
@@ -146,7 +148,7 @@ final class UserCatchUp {
                 ? !host.live().values().bool(LookupKeys.BY_ADDRESS_SERVER)
                 : inTouchNanos != NEVER
                         && around.hasSuperUsers().getAsBoolean()
-                        && known.filter(it -> it.stream().allMatch(this::isCompared)).isPresent();
+                        && otherSets.last().stream().allMatch(this::isCompared);
     }
 
     private boolean isCompared(String set) {
@@ -176,14 +178,10 @@ final class UserCatchUp {
     }
 
     private CompletableFuture<List<BrokerData>> setsAt(String nameServer) {
-        var request =
-                RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY);
+        var request = RemotingCommand.request(GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY);
         return client.call(nameServer, request, LISTING_TIMEOUT)
-                .thenApply(Response::take)
-                .thenApply(
-                        it ->
-                                List.copyOf(
-                                        ClusterInfo.fromJson(it.body()).brokerAddrTable().values()))
+                .thenApply(it -> ClusterInfo.fromJson(Response.take(it).body()))
+                .thenApply(it -> List.copyOf(it.brokerAddrTable().values()))
                 .exceptionally(failure -> List.of());
     }
 
@@ -198,7 +196,7 @@ final class UserCatchUp {
         }
         names.remove(host.identity().brokerName());
         boolean hasMaster = masters.remove(host.identity().brokerName()) != null;
-        known = Optional.of(otherSets.with(names));
+        otherSets.with(names);
         if (!hasMaster || inTouchNanos == NEVER) {
             inTouchNanos = hasMaster ? host.clock().nanoTime() : NEVER;
         }
@@ -212,8 +210,7 @@ final class UserCatchUp {
     private void askOtherSet(String set, String master) {
         long since = inTouchNanos;
         if (!isCompared(set)) {
-            Duration inTouch =
-                    Duration.ofNanos(since == NEVER ? 0 : host.clock().nanoTime() - since);
+            var inTouch = Duration.ofNanos(since == NEVER ? 0 : host.clock().nanoTime() - since);
             ask(
                     master,
                     () -> users.question(inTouch),
@@ -239,10 +236,7 @@ final class UserCatchUp {
             return;
         }
         CompletableFuture.supplyAsync(question, host.admin())
-                .thenApply(
-                        it ->
-                                RemotingCommand.request(
-                                        RequestCode.GET_NEWER_USERS, CommandHeader.EMPTY, it))
+                .thenApply(it -> RemotingCommand.request(GET_NEWER_USERS, CommandHeader.EMPTY, it))
                 .thenCompose(it -> client.call(broker, it, TIMEOUT))
                 .thenApply(Response::take)
                 .thenAcceptAsync(it -> answered(broker, it, use), host.admin())
@@ -251,7 +245,7 @@ final class UserCatchUp {
 
     private void answered(String broker, Response response, Consumer<NewerUsers.Answer> use) {
         if (response.isSuccess()) {
-            var answer = NewerUsers.Answer.read(WireJson.object(response.body()));
+            var answer = response.bodyAs(NewerUsers.Answer.class);
             changes.hearVersion(answer.highestVersion());
             use.accept(answer);
         } else if (response.isUnsupported() || response.code() == ResponseCode.NO_PERMISSION) {

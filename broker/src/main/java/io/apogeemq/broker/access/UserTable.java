@@ -252,11 +252,10 @@ final class UserTable extends StateTable {
                 next.tombstones.add(entry.key());
             }
             noteVersion(next, entry, old);
-            UserVersion version =
-                    row == null
-                            ? UserVersion.none(entry.key())
-                            : UserVersion.read(WireJson.object(entry.value()));
-            next = version.highest() > 0 ? next.with(version) : next;
+            if (row != null) {
+                UserVersion version = WireJson.read(entry.value(), UserVersion.class);
+                next = version.highest() > 0 ? next.with(version) : next;
+            }
         }
         publish(next, entries.stream().map(StateEntry::key).toList());
     }
@@ -305,7 +304,8 @@ final class UserTable extends StateTable {
             Optional<Row> same = earlier.row(user.name()).filter(it -> it.stored().equals(user));
             read = read.with(user.name(), same.or(() -> Optional.of(rowOf(user))));
         }
-        for (UserVersion version : snapshot.arrayOrEmpty(CHANGES).toObjects(UserVersion::read)) {
+        for (var version :
+                snapshot.arrayOrEmpty(CHANGES).toObjects(it -> it.as(UserVersion.class))) {
             read = read.with(version);
         }
         read.versions.putAll(
@@ -334,8 +334,7 @@ final class UserTable extends StateTable {
                 .forEach(it -> entries.addAll(dated(List.of(removal(it.name())), it)));
         content.tombstones.forEach(name -> entries.add(tombstone(name)));
         for (StoredUser user : content.rows.values().map(Row::stored).toList()) {
-            Long version = content.versions.get(user.name());
-            StateEntry entry = version == null ? entry(user) : entry(user, version);
+            StateEntry entry = entry(user, content.versions.getOrDefault(user.name(), 0L));
             entries.addAll(dated(List.of(entry), content.versionOf(user.name())));
         }
         return entries;

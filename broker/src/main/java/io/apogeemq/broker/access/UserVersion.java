@@ -1,8 +1,7 @@
 package io.apogeemq.broker.access;
 
-import io.apogeemq.common.access.User;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonOut;
 
 /**
@@ -11,16 +10,13 @@ import io.apogeemq.remoting.json.JsonOut;
  *
  * @param account of its creation, deletion, passwords, type and status
  */
-record UserVersion(String name, long account, long rules) implements JsonBody {
+record UserVersion(
+        @Wire.Name("username") String name,
+        @Wire.Name("accountVersion") @Wire.Default long account,
+        @Wire.Name("rulesVersion") @Wire.Default long rules)
+        implements BoundBody {
     static UserVersion none(String name) {
         return new UserVersion(name, 0, 0);
-    }
-
-    static UserVersion read(JsonObject in) {
-        return new UserVersion(
-                User.requireValidName(in.requireString("username")),
-                in.longOr("accountVersion", 0),
-                in.longOr("rulesVersion", 0));
     }
 
     long highest() {
@@ -29,11 +25,6 @@ record UserVersion(String name, long account, long rules) implements JsonBody {
 
     boolean hasNewsFor(UserVersion other) {
         return account > other.account || rules > other.rules;
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        writeNumbers(out.beginObject().member("username", name)).endObject();
     }
 
     JsonOut writeNumbers(JsonOut out) {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.repair;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.member.BrokerCalls;
+import io.apogeemq.broker.member.MembersFile;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.client.Response;

@@ -5,6 +5,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.member.MembersFile;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -87,14 +89,10 @@ public final class OtherMembers implements LogCopies {
             LongSupplier confirmedOffset) {
         this.config = config;
         this.machine = machine;
-        this.ofThisSite =
-                new MembersFile(
-                        new AtomicFile(files, config.configDir().resolve("members")),
-                        machine.clock());
-        this.ofOtherSite =
-                new MembersFile(
-                        new AtomicFile(files, config.configDir().resolve("membersOfOtherSite")),
-                        machine.clock());
+        Function<String, AtomicFile> file =
+                it -> new AtomicFile(files, config.configDir().resolve(it));
+        this.ofThisSite = new MembersFile(file.apply("members"), machine.clock(), true);
+        this.ofOtherSite = new MembersFile(file.apply("membersOfOtherSite"), machine.clock(), true);
         this.isReplicated = isReplicated;
         this.confirmedOffset = confirmedOffset;
         this.current =

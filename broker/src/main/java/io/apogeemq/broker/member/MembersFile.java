@@ -1,4 +1,4 @@
-package io.apogeemq.broker.repair;
+package io.apogeemq.broker.member;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.AtomicFile;
@@ -15,50 +15,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with the addresses of the other members at one site, one a line, the most recently seen first.
- * The name servers don't know a member that is down or still starting.
+ * A file with the other members at one site, or the other replica sets of a cluster: one a line, the most recently seen first.
+ * The name servers don't know one that is down or still starting.
  *
  * <p>Threads: any that may wait for the disk; guarded by this.
  */
-final class MembersFile {
+public final class MembersFile {
 
     private static final Logger log = LoggerFactory.getLogger(MembersFile.class);
 
-    static final int MAX_MEMBERS = 16;
+    public static final int MAX_MEMBERS = 16;
 
     /** Only the time in which this broker runs counts. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofDays(1);
 
     private final AtomicFile file;
     private final Clock clock;
+    private final boolean hasAddresses;
     private final Map<String, Long> seenNanos = new TreeMap<>();
     private Set<String> saved; // null until the file is read
     private volatile List<String> last = List.of(); // written under this
     private volatile List<String> kept = List.of();
     private boolean hasWarned; // since the last write
 
-    MembersFile(AtomicFile file, Clock clock) {
+    /** @param hasAddresses otherwise it has any number of names */
+    public MembersFile(AtomicFile file, Clock clock, boolean hasAddresses) {
+        this.hasAddresses = hasAddresses;
         this.file = file;
         this.clock = clock;
     }
 
     /** Notes the members that were just seen, and returns all. */
-    synchronized List<String> with(Collection<String> seen) {
+    public synchronized List<String> with(Collection<String> seen) {
         if (saved == null) {
             read();
         }
         long now = clock.nanoTime();
         seen.forEach(it -> seenNanos.put(it, now));
-        seenNanos
-                .entrySet()
-                .removeIf(
-                        it ->
-                                now - it.getValue() > FORGOTTEN_AFTER.toNanos()
-                                        && !kept.contains(it.getKey()));
+        long oldest = now - FORGOTTEN_AFTER.toNanos();
         List<String> all =
                 seenNanos.keySet().stream()
+                        .filter(it -> seenNanos.get(it) - oldest >= 0 || kept.contains(it))
                         .sorted(Comparator.comparingLong(it -> now - seenNanos.get(it)))
-                        .limit(MAX_MEMBERS)
+                        .limit(hasAddresses ? MAX_MEMBERS : Long.MAX_VALUE)
                         .toList();
         seenNanos.keySet().retainAll(all);
         last = all;
@@ -81,12 +80,12 @@ final class MembersFile {
     }
 
     /** Forgets none of these for its age. */
-    void keep(List<String> members) {
+    public void keep(List<String> members) {
         kept = members;
     }
 
     /** All members, each with the time since it was seen. */
-    synchronized Map<String, Duration> unseenFor() {
+    public synchronized Map<String, Duration> unseenFor() {
         Map<String, Duration> times = new TreeMap<>();
         with(List.of())
                 .forEach(
@@ -98,11 +97,11 @@ final class MembersFile {
     }
 
     /** The last result of {@link #with}. Does not wait. */
-    List<String> last() {
+    public List<String> last() {
         return last;
     }
 
-    static boolean isAddress(String text) {
+    public static boolean isAddress(String text) {
         return text.matches("\\S+:\\d{1,5}");
     }
 
@@ -112,7 +111,7 @@ final class MembersFile {
             byte[] content = file.read(it -> it[it.length - 1] == '\n').orElse(new byte[0]);
             new String(content, StandardCharsets.UTF_8)
                     .lines()
-                    .filter(MembersFile::isAddress)
+                    .filter(it -> hasAddresses ? isAddress(it) : !it.isEmpty())
                     .forEach(it -> seenNanos.putIfAbsent(it, now - seenNanos.size()));
         } catch (IOException e) {
             log.warn("a file can't be read, check the disk file={}", file.path(), e);

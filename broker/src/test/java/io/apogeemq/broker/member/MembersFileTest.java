@@ -1,4 +1,4 @@
-package io.apogeemq.broker.repair;
+package io.apogeemq.broker.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -66,6 +66,6 @@ class MembersFileTest {
     }
 
     private MembersFile open() {
-        return new MembersFile(new AtomicFile(directory.resolve("members")), clock);
+        return new MembersFile(new AtomicFile(directory.resolve("members")), clock, true);
     }
 }
