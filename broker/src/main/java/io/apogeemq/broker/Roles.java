@@ -559,7 +559,6 @@ final class Roles implements AutoCloseable {
             }
             store.get().losses().settle(store.get().offsets().max());
             hasCaughtUp = true;
-            process.userGate().noteCaughtUp();
             isHandingOver = false;
             elected.ifPresent(ElectedMember::noteServed);
             if (store.isIncomplete() || store.isRestored()) {

@@ -119,14 +119,12 @@ final class Administrators {
     /** Above all that is known, also if a clock is or was wrong. */
     private long nextVersion(UserTable.Content table, String name) {
         long own = table.versions().getOrDefault(name, 0L);
-        return Math.max(
-                Math.max(own, highestHeard.get()) + 1,
-                Math.max(clock.millis(), Administrator.FIRST_DATED));
+        return Math.max(versionAfter(own), Administrator.FIRST_DATED);
     }
 
     /** The version for a change of any user. */
-    long versionAfter(UserVersion old) {
-        return Math.max(Math.max(old.highest(), highestHeard.get()) + 1, clock.millis());
+    long versionAfter(long own) {
+        return Math.max(Math.max(own, highestHeard.get()) + 1, clock.millis());
     }
 
     void hearVersion(long version) {

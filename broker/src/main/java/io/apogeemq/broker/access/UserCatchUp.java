@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * this broker                        asks                           opens the gate, at the latest after 5 s
  * a master that is new or was away   each other set's master, once  when all known sets have answered
+ * a master that has refused a change the same
  * a slave or standby that starts     its master                     when it has all that the master has
  * a slave whose set has no master    each other set's master
  * </pre>
@@ -82,6 +83,7 @@ final class UserCatchUp {
     private final Map<String, Long> compared = new ConcurrentHashMap<>(); // inTouchNanos, by set
 
     private volatile long inTouchNanos = NEVER; // since when commands can change this set
+    private volatile int lastListings; // how many name servers had this set
     private volatile boolean isLikeMaster;
     private long turnNanos; // confined to the scheduler
     private long listedNanos = NEVER; // the same
@@ -108,7 +110,8 @@ final class UserCatchUp {
         long now = host.clock().nanoTime();
         if (listedNanos == NEVER) {
             gate.beginWait();
-        } else if (now - turnNanos > LONGEST_PAUSE.toNanos()) {
+        } else if (now - turnNanos > LONGEST_PAUSE.toNanos()
+                || changes.hasRefusedWithin(TIME_FOR_COMMANDS)) {
             inTouchNanos = NEVER;
         }
         turnNanos = now;
@@ -118,26 +121,22 @@ final class UserCatchUp {
             listedNanos = now;
             list();
         }
-        if (!host.isMaster() && !gate.isOpen() && hasTablesOfMaster()) {
+        if (!host.isMaster() && !gate.isOpen() && around.hasTablesOfMaster().getAsBoolean()) {
             around.master().get().ifPresent(this::askOwnMaster);
         }
         openIfDue();
         return (gate.isOpen() || gate.hasWaitedEnough() ? TURN : TURN_WHILE_CLOSED).toNanos();
     }
 
-    private boolean hasTablesOfMaster() {
-        return around.hasTablesOfMaster().getAsBoolean() || gate.hasCaughtUp();
-    }
-
     private void openIfDue() {
         if (gate.isOpen()) {
             return;
         }
-        boolean hasAll = host.isMaster() ? hasAskedAllSets() : isLikeMaster;
-        if (hasAll) {
+        boolean awaitsMaster =
+                !host.isMaster() && gate.lacksUsers() && !around.hasTablesOfMaster().getAsBoolean();
+        if (host.isMaster() ? hasAskedAllSets() : isLikeMaster) {
             gate.open();
-        } else if (gate.hasWaitedEnough()
-                && (host.isMaster() || !gate.lacksUsers() || hasTablesOfMaster())) {
+        } else if (gate.hasWaitedEnough() && !awaitsMaster) {
             log.info("this broker admits the users that it has, and goes on asking for newer ones");
             gate.open();
         }
@@ -173,7 +172,7 @@ final class UserCatchUp {
                 host.nameServers().stream().map(this::setsAt).toList();
         CompletableFuture.allOf(lists.toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(
-                        () -> listed(lists.stream().flatMap(it -> it.join().stream()).toList()),
+                        () -> listed(lists.stream().map(CompletableFuture::join).toList()),
                         host.admin());
     }
 
@@ -185,21 +184,26 @@ final class UserCatchUp {
                 .exceptionally(failure -> List.of());
     }
 
-    private void listed(List<BrokerData> all) {
+    /** @param lists the sets that each name server knows */
+    private void listed(List<List<BrokerData>> lists) {
         Set<String> names = new TreeSet<>();
         Map<String, String> masters = new TreeMap<>();
-        for (BrokerData set : all) {
+        int listings = 0;
+        for (BrokerData set : lists.stream().flatMap(List::stream).toList()) {
             if (set.cluster().equals(host.identity().clusterName())) {
                 names.add(set.brokerName());
                 set.masterAddress().ifPresent(it -> masters.put(set.brokerName(), it));
+                listings += set.brokerName().equals(host.identity().brokerName()) ? 1 : 0;
             }
         }
         names.remove(host.identity().brokerName());
         boolean hasMaster = masters.remove(host.identity().brokerName()) != null;
         otherSets.with(names);
-        if (!hasMaster || inTouchNanos == NEVER) {
+        // A name server on this side of a partition has listed it all along.
+        if (!hasMaster || inTouchNanos == NEVER || listings > lastListings) {
             inTouchNanos = hasMaster ? host.clock().nanoTime() : NEVER;
         }
+        lastListings = listings;
         if (host.isMaster() || (!hasMaster && !host.isStandby() && !gate.lacksUsers())) {
             masters.forEach(this::askOtherSet);
         }

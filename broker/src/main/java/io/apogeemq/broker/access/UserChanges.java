@@ -10,6 +10,7 @@ import io.apogeemq.common.access.User;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Administrator;
 import io.apogeemq.remoting.access.KeyRing;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
@@ -63,6 +64,7 @@ final class UserChanges {
     private final UserTable table;
     private final Clock clock;
     private volatile OptionalLong changedNanos = OptionalLong.empty();
+    private volatile OptionalLong refusedNanos = OptionalLong.empty();
 
     UserChanges(
             UserDirectory directory,
@@ -87,39 +89,49 @@ final class UserChanges {
      * @param plan no other change comes in between
      */
     void make(Reply reply, Function<UserDirectory.View, Change> plan) {
-        confirmations.requireReplicas();
         AtomicReference<String> warning = new AtomicReference<>();
-        journal.change(
-                () -> {
-                    UserDirectory.View view = directory.view();
-                    Change change = plan.apply(view);
-                    warning.set(change.warning);
-                    if (change.entries.isEmpty()) {
-                        return List.of();
-                    }
-                    requireRoom(view.table(), change.entries);
-                    List<StateEntry> entries = adoptions(view);
-                    change.entries.stream()
-                            .filter(entry -> !view.table().has(entry))
-                            .map(
-                                    entry ->
-                                            UserTable.dated(
-                                                    administrators.versioned(view.table(), entry),
-                                                    versionFor(view, entry)))
-                            .forEach(entries::addAll);
-                    changedNanos = OptionalLong.of(clock.nanoTime());
-                    return entries;
-                });
+        try {
+            confirmations.requireReplicas();
+            journal.change(
+                    () -> {
+                        UserDirectory.View view = directory.view();
+                        Change change = plan.apply(view);
+                        warning.set(change.warning);
+                        return entriesOf(view, change);
+                    });
+        } catch (RequestRefused e) {
+            if (e.responseCode() == ResponseCode.SERVICE_NOT_AVAILABLE
+                    || Reason.TOO_FEW_REPLICAS.begins(e.getMessage())) {
+                refusedNanos = OptionalLong.of(clock.nanoTime());
+            }
+            throw e;
+        }
         Optional<String> own = Optional.of(warning.get()).filter(it -> !it.isEmpty());
         Confirmations.answer(
                 confirmations.confirm().thenApply(it -> it.or(() -> own)), reply, new byte[0]);
+    }
+
+    private List<StateEntry> entriesOf(UserDirectory.View view, Change change) {
+        if (change.entries.isEmpty()) {
+            return List.of();
+        }
+        requireRoom(view.table(), change.entries);
+        List<StateEntry> entries = adoptions(view);
+        for (StateEntry entry : change.entries) {
+            if (!view.table().has(entry)) {
+                List<StateEntry> written = administrators.versioned(view.table(), entry);
+                entries.addAll(UserTable.dated(written, versionFor(view, entry)));
+            }
+        }
+        changedNanos = OptionalLong.of(clock.nanoTime());
+        return entries;
     }
 
     /** Raises the version of what an entry changes. */
     private UserVersion versionFor(UserDirectory.View view, StateEntry entry) {
         String name = entry.key();
         UserVersion old = view.table().versionOf(name);
-        long next = administrators.versionAfter(old);
+        long next = administrators.versionAfter(old.highest());
         Optional<User> before = view.rules().user(name);
         if (before.isEmpty() || UserTable.isDeletion(entry)) {
             return new UserVersion(name, next, next);
@@ -141,6 +153,11 @@ final class UserChanges {
 
     boolean hasChangedWithin(Duration time) {
         return changedNanos.stream().anyMatch(it -> clock.nanoTime() - it < time.toNanos());
+    }
+
+    /** Whether it has refused a change that the other sets may take: for lack of replicas, or of room. */
+    boolean hasRefusedWithin(Duration time) {
+        return refusedNanos.stream().anyMatch(it -> clock.nanoTime() - it < time.toNanos());
     }
 
     /** Notes the highest version of another replica set, whose clock may be ahead. */

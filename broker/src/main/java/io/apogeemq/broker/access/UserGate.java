@@ -15,7 +15,7 @@ public final class UserGate {
     private final Clock clock;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private volatile boolean beganEmpty;
-    private volatile boolean hasCaughtUp;
+
     private volatile long deadlineNanos;
 
     public UserGate(Clock clock) {
@@ -30,15 +30,6 @@ public final class UserGate {
     /** Returns when it is open, or a little after it should be. */
     public void await() {
         clock.awaitEnd(opened.copy(), LONGEST_WAIT.plusSeconds(1));
-    }
-
-    /** The slave has all that its master has. One of RocketMQ sends no tables. */
-    public void noteCaughtUp() {
-        hasCaughtUp = true;
-    }
-
-    boolean hasCaughtUp() {
-        return hasCaughtUp;
     }
 
     /** A role is built over a store, which may have neither users nor a log. */

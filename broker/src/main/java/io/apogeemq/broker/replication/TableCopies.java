@@ -237,6 +237,9 @@ public final class TableCopies implements AutoCloseable {
                         ? StateTransfer.fetch(link.calls(TIMEOUT), link.master().address(), isFirst)
                         : Optional.empty();
         hasMasterJournal = state.isPresent();
+        if (!hasMasterJournal) {
+            journal.expectNoTables();
+        }
         store.retention()
                 .unread()
                 .heldBy(state.map(MasterTables::holdersIn).orElse(LogHolders.NONE));

@@ -336,6 +336,11 @@ public final class StateJournal {
                 });
     }
 
+    /** The master is RocketMQ's, which has none of those tables to give. */
+    public void expectNoTables() {
+        locked(() -> knowsMaster = true);
+    }
+
     /** Whether it has taken at least those tables from a master. Takes no lock. */
     public boolean hasTablesOfMaster() {
         return knowsMaster;

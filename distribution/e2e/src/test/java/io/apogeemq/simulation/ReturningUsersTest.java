@@ -98,6 +98,54 @@ class ReturningUsersTest extends ScriptedSites {
     }
 
     @Test
+    void soDoesOneThatWasCutOffTogetherWithANameServer() {
+        start("a");
+        String ip = start("b", "namesrvAddr=" + east.nameServer() + ';' + west.nameServer()).ip();
+        onBoth("createUser -u shop -p old");
+        pass(10);
+        for (String host : List.of("127.0.3.1", east.member("a").ip())) {
+            network.cut(ip, host, 30 * Timeline.SECOND);
+            network.cut(host, ip, 30 * Timeline.SECOND);
+        }
+
+        done("a", "updateUser -u shop -p new");
+
+        pass(30);
+        until(() -> admits("b", NEW));
+    }
+
+    @Test
+    void aSetThatHasRefusedAChangeCatchesUpWithoutARestart() {
+        start("a");
+        start("b", "brokerRole=SYNC_MASTER", "minInSyncReplicas=2", "inSyncReplicas=2");
+        start("b2", SLAVE);
+        pass(10);
+        onBoth("createUser -u shop -p old");
+        pass(10);
+        east.stop("b2");
+        pass(5);
+        assertFalse(east.run(FIRST, "updateUser -u shop -p new -c Cluster").hasSucceeded());
+        assertTrue(admits("a", NEW));
+
+        start("b2", SLAVE);
+
+        until(() -> admits("b", NEW) && admits("b2", NEW));
+    }
+
+    @Test
+    void aSetWhoseDiskWasFullCatchesUpWithoutARestart() {
+        startTwoSetsWithShop();
+        east.disk("b").setFull(true);
+        pass(20);
+        assertFalse(east.run(FIRST, "updateUser -u shop -p new -c Cluster").hasSucceeded());
+        assertTrue(admits("a", NEW));
+
+        east.disk("b").setFull(false);
+
+        until(() -> admits("b", NEW));
+    }
+
+    @Test
     void aSlaveThatReturnsWithoutItsMasterAsksTheOtherSets() {
         startTwoSetsWithShop();
         start("b2", SLAVE);

@@ -2,11 +2,13 @@ package io.apogeemq.e2e.access;
 
 import static io.apogeemq.e2e.access.Settings.ADMIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheBroker;
@@ -15,6 +17,7 @@ import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OurClients;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,28 @@ class MixedReplicationIT {
         }
     }
 
+    /** That master has no users to give, and the operator wants to watch the copy. */
+    @Test
+    void ourEmptySlaveAdmitsItsOwnUsersWhileItCopiesFromApachesMaster() {
+        try (ApacheBroker master = apache(GROUP.with("haTransferBatchSize", "1"));
+                AdminClient admin = AdminClient.connect(cluster.nameServers(), ADMIN);
+                OurClients clients = new OurClients(cluster.nameServers())) {
+            createTopic(admin, master.address());
+            Producer producer = clients.producer(it -> it.credentials(ADMIN));
+            byte[] body = new byte[90_000];
+            new Random(1).nextBytes(body);
+            for (int i = 0; i < 40; i++) {
+                producer.send(Message.builder("Orders").body(body).build());
+            }
+
+            cluster.startBroker("ours", OURS.and(SLAVE));
+
+            String copied =
+                    admin.cluster().brokerStatus(cluster.address("ours")).get("commitLogMaxOffset");
+            assertTrue(Long.parseLong(copied) < 40 * body.length, copied);
+        }
+    }
+
     @Test
     void apachesSlaveFollowsFromATrustedAddress() {
         cluster.startBroker("ours", OURS.and(MASTER).with("trustedServerAddresses", "127.0.0.1"));
@@ -86,15 +111,18 @@ class MixedReplicationIT {
     private void assertReplicates(String master) {
         try (AdminClient admin = AdminClient.connect(cluster.nameServers(), ADMIN);
                 OurClients clients = new OurClients(cluster.nameServers())) {
-            admin.topics()
-                    .update(master, TopicConfig.of("Orders", 1, 1, QueuePermission.READ_WRITE));
-            Deadline.await(() -> admin.topics().findRoute("Orders").isPresent(), () -> "no route");
+            createTopic(admin, master);
             Producer producer = clients.producer(it -> it.credentials(ADMIN));
             Deadline.await(
                     Duration.ofMillis(200),
                     () -> isAcknowledged(producer),
                     () -> "no slave follows " + master);
         }
+    }
+
+    private static void createTopic(AdminClient admin, String master) {
+        admin.topics().update(master, TopicConfig.of("Orders", 1, 1, QueuePermission.READ_WRITE));
+        Deadline.await(() -> admin.topics().findRoute("Orders").isPresent(), () -> "no route");
     }
 
     private static boolean isAcknowledged(Producer producer) {
