@@ -91,6 +91,7 @@ public final class WholeQueues {
     }
 
     private QueueRead read(ReadRequest request, boolean mayBlock, boolean awaitsMembers) {
+        long repairs = damage.repairs();
         QueueRead ofLog = log.find(request.topic(), request.queueId()).read(request, mayBlock);
         QueueRead read =
                 hasArchived(request.topic(), request.queueId())
@@ -99,14 +100,12 @@ public final class WholeQueues {
         if (awaitsMembers && (read instanceof QueueRead.Lost || read instanceof Later)) {
             long awaited = awaitedBy(request, ofLog);
             if (awaited != DamageReports.NONE) {
-                damage.held(
-                        new DamageReports.Passed(
-                                request.topic(),
-                                request.queueId(),
-                                request.queueOffset(),
-                                awaited));
+                damage.held(request.topic(), request.queueId(), request.queueOffset(), awaited);
                 return read instanceof Later ? read : Later.afterRepairOf(awaited);
             }
+        }
+        if (read instanceof QueueRead.Lost && damage.repairs() != repairs) {
+            return read(request, mayBlock, awaitsMembers); // the awaited copy may just have come
         }
         reader.reportIfLost(request, read);
         return read;

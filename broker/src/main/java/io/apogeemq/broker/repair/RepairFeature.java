@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -142,16 +143,13 @@ public final class RepairFeature {
 
     /** With the groups that are past the message, or with those that are not. */
     private String describe(DamageReports.Passed message, boolean arePast) {
+        Predicate<String> isPast =
+                it ->
+                        offsets.committed(it, message.topic(), message.queueId())
+                                > message.queueOffset();
         List<String> groups =
                 offsets.groupsOf(message.topic()).stream()
-                        .filter(
-                                it ->
-                                        arePast
-                                                == (offsets.committed(
-                                                                it,
-                                                                message.topic(),
-                                                                message.queueId())
-                                                        > message.queueOffset()))
+                        .filter(arePast ? isPast : isPast.negate())
                         .toList();
         return message.topic()
                 + "/"

@@ -61,15 +61,15 @@ public final class DamageReports {
         this.clock = clock;
     }
 
-    /** Names who repairs. While no other copy can exist, nobody waits. */
-    public void repairedBy(BooleanSupplier copiesMayExist, Runnable wake) {
+    /**
+     * Names who repairs. While no other copy can exist, nobody waits.
+     *
+     * @param holds whether consumers wait for an awaited range beyond the timeout
+     */
+    public void repairedBy(BooleanSupplier copiesMayExist, BooleanSupplier holds, Runnable wake) {
+        holdsConsumers = holds;
         onReport = wake;
         hasCopies = copiesMayExist;
-    }
-
-    /** Says whether consumers wait for an awaited range beyond the timeout. */
-    public void holdConsumersIf(BooleanSupplier condition) {
-        holdsConsumers = condition;
     }
 
     // ---- finders
@@ -125,9 +125,9 @@ public final class DamageReports {
     }
 
     /** Notes a message at which a consumer waits for a member. Only the first ones are kept. */
-    public void held(Passed message) {
+    public void held(String topic, int queueId, long queueOffset, long physicalOffset) {
         if (held.size() < MAX_PASSED) {
-            held.add(message);
+            held.add(new Passed(topic, queueId, queueOffset, physicalOffset));
         }
     }
 

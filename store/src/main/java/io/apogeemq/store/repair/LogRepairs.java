@@ -91,8 +91,8 @@ public final class LogRepairs implements AutoCloseable {
     /** Takes reports from now on. */
     public void open() {
         mendedAtStart = repairer.opened();
-        reports.repairedBy(repairer.copies()::mayExist, this::wake);
-        reports.holdConsumersIf(repairer.copies()::holdsConsumers);
+        LogCopies copies = repairer.copies();
+        reports.repairedBy(copies::mayExist, copies::holdsConsumers, this::wake);
         if (reports.isRepairable()) {
             expectCopies();
         }
@@ -139,8 +139,7 @@ public final class LogRepairs implements AutoCloseable {
     }
 
     private void stopTakingReports() {
-        reports.repairedBy(() -> false, () -> {});
-        reports.holdConsumersIf(() -> false);
+        reports.repairedBy(() -> false, () -> false, () -> {});
         reports.pending().keySet().forEach(reports::settle);
     }
 

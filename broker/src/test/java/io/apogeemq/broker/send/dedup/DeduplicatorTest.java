@@ -123,7 +123,7 @@ class DeduplicatorTest {
             assertTrue(isStored(i));
         }
         log.reopenDamaged(1, 1, false);
-        log.store.repairs().reports().repairedBy(() -> true, () -> {}); // by nobody
+        log.store.repairs().reports().repairedBy(() -> true, () -> false, () -> {}); // by nobody
         Clock fast =
                 new Clock() {
                     @Override
