@@ -70,9 +70,8 @@ public final class QueueCursor {
     public <E extends Exception> Step next(
             int maxMessages, int maxBytes, EntryFilter filter, Use<E> use) throws E {
         long from = offset;
-        QueueRead read =
-                queues.readWithTimeout(
-                        new ReadRequest(topic, queueId, from, maxMessages, maxBytes, filter));
+        var request = new ReadRequest(topic, queueId, from, maxMessages, maxBytes, filter);
+        QueueRead read = queues.read(request, true, false);
         pauseMillis = 0;
         if (read instanceof Later later) {
             later.throwIfFailed();

@@ -85,12 +85,8 @@ public final class WholeQueues {
         return read(request, mayBlock, true);
     }
 
-    /** The same for the broker's own readers, which wait for a silent member only until the timeout. */
-    QueueRead readWithTimeout(ReadRequest request) {
-        return read(request, true, false);
-    }
-
-    private QueueRead read(ReadRequest request, boolean mayBlock, boolean awaitsMembers) {
+    /** @param awaitsMembers false for the broker's own readers, which wait for a silent member only until the timeout */
+    QueueRead read(ReadRequest request, boolean mayBlock, boolean awaitsMembers) {
         long repairs = damage.repairs();
         QueueRead ofLog = log.find(request.topic(), request.queueId()).read(request, mayBlock);
         QueueRead read =

@@ -35,12 +35,11 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * this broker                        asks                           opens the gate, at the latest after 5 s
  * a master that is new or was away   each other set's master, once  when all known sets have answered
- * a master that has refused a change the same
  * a slave or standby that starts     its master                     when it has all that the master has
  * a slave whose set has no master    each other set's master
  * </pre>
  *
- * A slave with an empty store waits for its master however long that takes. It has connections of its own, because a timeout closes one.
+ * A master that refuses a change counts as away. A slave with an empty store waits for its master however long that takes. It has connections of its own, because a timeout closes one.
  *
  * <p>Threads: the scheduler asks, and the admin executor takes the answers. None waits for a server.
  */
@@ -81,7 +80,6 @@ final class UserCatchUp {
     private final Caller client;
     private final Map<String, Long> busyUntilNanos = new ConcurrentHashMap<>(); // by what is asked
     private final Map<String, Long> compared = new ConcurrentHashMap<>(); // inTouchNanos, by set
-
     private volatile long inTouchNanos = NEVER; // since when commands can change this set
     private volatile int lastListings; // how many name servers had this set
     private volatile boolean isLikeMaster;

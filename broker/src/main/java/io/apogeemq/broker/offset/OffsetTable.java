@@ -5,6 +5,7 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -277,17 +279,17 @@ public final class OffsetTable extends StateTable {
         noteCommits();
     }
 
-    /** With light queues enabled RocketMQ stores all offsets in another file. */
     private void loadLightQueues() {
-        new JsonTable<>(
-                        store.smallFiles(),
-                        configDir.resolve("lmqConsumerOffset.json"),
-                        ConsumerOffsetTable::read)
-                .loadIfReadable()
-                .filter(
-                        it ->
-                                it.dataVersion().timestamp()
-                                        > offsets.snapshot().dataVersion().timestamp())
+        ofLightQueues(store.smallFiles(), configDir, offsets.snapshot().dataVersion().timestamp())
                 .ifPresent(this::replaceAll);
+    }
+
+    /** With light queues enabled RocketMQ stores all offsets in another file, which counts if it is newer than the usual one. */
+    static Optional<ConsumerOffsetTable> ofLightQueues(
+            DurableFiles files, Path configDir, long usualMillis) {
+        Path file = configDir.resolve("lmqConsumerOffset.json");
+        return new JsonTable<>(files, file, ConsumerOffsetTable::read)
+                .loadIfReadable()
+                .filter(it -> it.dataVersion().timestamp() > usualMillis);
     }
 }

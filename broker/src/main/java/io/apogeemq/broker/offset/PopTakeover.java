@@ -47,12 +47,7 @@ public final class PopTakeover {
     public static ConsumerOffsetTable leftOffsets(DurableFiles files, Path configDir) {
         Optional<ConsumerOffsetTable> usual = offsetsFile(files, configDir).load();
         long written = usual.map(it -> it.dataVersion().timestamp()).orElse(-1L);
-        return new JsonTable<>(
-                        files,
-                        configDir.resolve("lmqConsumerOffset.json"),
-                        ConsumerOffsetTable::read)
-                .loadIfReadable()
-                .filter(it -> it.dataVersion().timestamp() > written)
+        return OffsetTable.ofLightQueues(files, configDir, written)
                 .or(() -> usual)
                 .orElse(new ConsumerOffsetTable(DataVersion.NONE, Map.of(), Set.of()));
     }
@@ -64,13 +59,11 @@ public final class PopTakeover {
 
     private void run() {
         read(TopicName.TIMER_WHEEL, 0);
-        store.queueCounts()
-                .forEach(
-                        (topic, queues) -> {
-                            for (int id = 0; id < queues && isRevive(topic); id++) {
-                                read(topic, id);
-                            }
-                        });
+        for (var topic : store.queueCounts().entrySet()) {
+            for (int id = 0; id < topic.getValue() && isRevive(topic.getKey()); id++) {
+                read(topic.getKey(), id);
+            }
+        }
         if (pops == null) {
             return;
         }

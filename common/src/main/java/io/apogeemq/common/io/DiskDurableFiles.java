@@ -65,16 +65,8 @@ final class DiskDurableFiles implements DurableFiles {
     }
 
     @Override
-    public void createPrivateDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            createDirectories(directory);
-            FolderMode.close(directory, true);
-        }
-    }
-
-    @Override
-    public boolean closeToOthers(Path directory) throws IOException {
-        return FolderMode.close(directory, false);
+    public boolean closeToOthers(Path directory, boolean isNew) throws IOException {
+        return FolderMode.close(directory, isNew);
     }
 
     @Override

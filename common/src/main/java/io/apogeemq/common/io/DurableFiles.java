@@ -46,18 +46,22 @@ public interface DurableFiles {
 
     /** The same, but the directory is closed to other accounts if it is new. */
     default void createPrivateDirectory(Path directory) throws IOException {
+        boolean isNew = !exists(directory);
         createDirectories(directory);
+        if (isNew) {
+            closeToOthers(directory, true);
+        }
     }
 
-    /** Closes an existing directory to other accounts. Returns false if it stays open, as one of another owner does. */
-    default boolean closeToOthers(Path directory) throws IOException {
+    /** Closes a directory to other accounts. Returns false if it stays open, as one of another owner does. */
+    default boolean closeToOthers(Path directory, boolean isNew) throws IOException {
         return true;
     }
 
     /** Creates a directory that holds only our data, and closes it also if it exists. Returns as {@link #closeToOthers} does. */
     default boolean claimDirectory(Path directory) throws IOException {
         createPrivateDirectory(directory);
-        return closeToOthers(directory);
+        return closeToOthers(directory, false);
     }
 
     /** Fsyncs a directory, which makes creations, renames and deletions in it durable. Not on Windows. */

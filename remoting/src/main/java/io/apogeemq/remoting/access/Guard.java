@@ -212,7 +212,6 @@ public final class Guard implements AutoCloseable {
     /** Notes the permission of a code, and returns whether its requests have to pass {@link #admit}. The others pass {@link #admitByAddress}. */
     public boolean declare(int code, Permission permission) {
         permissions.put(code, permission);
-
         return config.isEnabled()
                 ? permission.kind() != Kind.PUBLIC || permission.isConditional()
                 : permission.isAdministrative();

@@ -130,13 +130,8 @@ final class DiskFiles implements StoreFiles {
     }
 
     @Override
-    public void createPrivateDirectory(Path directory) throws IOException {
-        small.createPrivateDirectory(directory);
-    }
-
-    @Override
-    public boolean closeToOthers(Path directory) throws IOException {
-        return small.closeToOthers(directory);
+    public boolean closeToOthers(Path directory, boolean isNew) throws IOException {
+        return small.closeToOthers(directory, isNew);
     }
 
     @Override

@@ -109,13 +109,8 @@ public abstract class ForwardingFiles implements StoreFiles {
     }
 
     @Override
-    public void createPrivateDirectory(Path directory) throws IOException {
-        files.createPrivateDirectory(directory);
-    }
-
-    @Override
-    public boolean closeToOthers(Path directory) throws IOException {
-        return files.closeToOthers(directory);
+    public boolean closeToOthers(Path directory, boolean isNew) throws IOException {
+        return files.closeToOthers(directory, isNew);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class StoreFolders {
     private static void close(StoreFiles files, Path... folders) throws IOException {
         for (Path folder : folders) {
             if (files.exists(folder)) {
-                files.closeToOthers(folder);
+                files.closeToOthers(folder, false);
             }
         }
     }

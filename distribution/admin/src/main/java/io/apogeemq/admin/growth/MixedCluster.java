@@ -95,15 +95,14 @@ public record MixedCluster(
                     .or(() -> Optional.of(call.nameServers()).filter(any -> lacks.test(others)))
                     .ifPresent(it -> problems.add(whyMissing(admin, address, it, sets)));
         }
-        Set<String> masterless = new TreeSet<>();
-        others.forEach(it -> masterless.add(it.brokerName()));
-        others.stream()
-                .filter(BrokerNode::isMaster)
-                .forEach(it -> masterless.remove(it.brokerName()));
-        names(call, IGNORE_MASTER).forEach(masterless::remove);
-        masterless.forEach(
-                it -> problems.add(lacksMaster(it, "broker '" + it + "' has no master")));
+        Set<String> led = new TreeSet<>(names(call, IGNORE_MASTER));
+        others.stream().filter(BrokerNode::isMaster).forEach(it -> led.add(it.brokerName()));
         for (BrokerNode other : others) {
+            String name = other.brokerName();
+            if (!led.contains(name)) {
+                problems.add(lacksMaster(name, "broker '" + name + "' has no master"));
+            }
+
             if (brokers.stream()
                     .anyMatch(
                             it ->
@@ -111,12 +110,11 @@ public record MixedCluster(
                                             && it.cluster().equals(other.cluster()))) {
                 problems.add(
                         "broker '%s' is in cluster '%s', as the nodes are, so their topics and passwords would go to it too; create the nodes anew with 'initCluster --clusterName NAME'"
-                                .formatted(other.brokerName(), other.cluster()));
+                                .formatted(name, other.cluster()));
             } else if (!named.contains(other.address())) {
                 problems.add(
                         "broker '%s' has registered as %s, which is not in the context; if it is yours, add that to %s there"
-                                .formatted(
-                                        other.brokerName(), other.address(), Context.OLD_BROKERS));
+                                .formatted(name, other.address(), Context.OLD_BROKERS));
             }
         }
         return new MixedCluster(

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The command {@code closeCheck}: whom nodes that stand open would lock out, and the users that they have got meanwhile. It
@@ -104,17 +105,10 @@ public final class CloseCheck {
         Map<String, Refusable> latest = new TreeMap<>();
         Set<String> plaintext = new TreeSet<>();
         Map<String, Long> former = new TreeMap<>();
-        for (Asked<Server> asked :
-                call.fanout()
-                        .each(
-                                cluster.nodeServers(call.admin()),
-                                it ->
-                                        Asked.of(
-                                                it,
-                                                () ->
-                                                        new Server(
-                                                                inspections.access(it),
-                                                                inspections.tolerated(it))))) {
+        Function<String, Server> question =
+                it -> new Server(inspections.access(it), inspections.tolerated(it));
+        List<String> servers = cluster.nodeServers(call.admin());
+        for (Asked<Server> asked : Asked.each(call.fanout(), servers, it -> it, question)) {
             Server server = asked.answer().orElse(null);
             if (server == null) {
                 problems.add(asked.server() + " can't be asked: " + asked.problem());
@@ -128,17 +122,12 @@ public final class CloseCheck {
                     .formerPlaintext()
                     .forEach((peer, age) -> former.merge(peer, age, Math::min));
             plaintext.addAll(server.clients.plaintext());
-            server.clients
-                    .refusable()
-                    .forEach(
-                            it ->
-                                    latest.merge(
-                                            it.address() + ' ' + it.user(),
-                                            it,
-                                            (one, other) ->
-                                                    one.ageMillis() < other.ageMillis()
-                                                            ? one
-                                                            : other));
+            for (Refusable it : server.clients.refusable()) {
+                latest.merge(
+                        it.address() + ' ' + it.user(),
+                        it,
+                        (one, other) -> one.ageMillis() < other.ageMillis() ? one : other);
+            }
         }
         former.keySet().removeAll(plaintext);
         boolean isQuiet =
@@ -170,11 +159,9 @@ public final class CloseCheck {
             }
             seenMillis = Math.min(seenMillis, server.clients.plaintextMillis());
         }
+        String tooShort = " knows only the clients of the last %d s; wait, or lower --quiet";
         return seenMillis < quietMillis
-                ? Optional.of(
-                        " knows only the clients of the last "
-                                + seenMillis / 1000
-                                + " s; wait, or lower --quiet")
+                ? Optional.of(tooShort.formatted(seenMillis / 1000))
                 : Optional.empty();
     }
 

@@ -88,15 +88,15 @@ record Member(Cluster cluster, String address) {
     }
 
     long logStart() {
-        return offset("commitLogMinOffset");
+        return status("commitLogMinOffset");
     }
 
     long logEnd() {
-        return offset("commitLogMaxOffset");
+        return status("commitLogMaxOffset");
     }
 
-    /** An empty log has none, or a negative one. */
-    private long offset(String key) {
+    /** A number of its status; 0 if that is missing or negative, as the offsets of an empty log are. */
+    long status(String key) {
         return Math.max(0, Long.parseLong(cluster.brokerStatus(address).getOrDefault(key, "0")));
     }
 

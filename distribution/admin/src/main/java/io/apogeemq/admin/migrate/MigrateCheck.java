@@ -13,7 +13,6 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,23 +55,11 @@ public final class MigrateCheck {
         ClusterInfo info = cluster.info();
         for (BrokerNode broker : brokers) {
             String zone = Member.zoneOf(info, broker.brokerName());
-            // A slave may have another format than its master, but it has the same topics.
             List<BrokerNode> set =
                     brokers.stream()
                             .filter(it -> it.brokerName().equals(broker.brokerName()))
                             .toList();
-            boolean isFirst = set.stream().noneMatch(it -> it.brokerId() < broker.brokerId());
-            var member = new Member(cluster, broker.address());
-            Asked.of(
-                            broker.address(),
-                            () -> {
-                                List<Advice> all =
-                                        new ArrayList<>(Survey.of(member, isFirst, zone));
-                                if (isFirst) {
-                                    all.addAll(SaferDefaults.of(call.admin(), member, set));
-                                }
-                                return all;
-                            })
+            Asked.of(broker.address(), () -> Survey.of(call.admin(), broker, set, zone))
                     .neededFor(Kind.MIGRATION_WAY, findings)
                     .orElse(List.of())
                     .forEach(

@@ -173,15 +173,7 @@ final class Migration {
         if (discardsPops || !from.isApache() || to.isApache()) {
             return;
         }
-        Map<String, String> master = from.settings();
-        var broker =
-                OldBroker.of(
-                        new BrokerNode(
-                                master.get("brokerClusterName"),
-                                master.get("brokerName"),
-                                0,
-                                from.address()),
-                        from);
+        var broker = OldBroker.of(new BrokerNode("", "", 0, from.address()), from);
         boolean isUnknown = broker.isOn("popConsumerKVServiceEnable");
         require(
                 !isUnknown && new WaitingMessages(broker).pops() == 0,

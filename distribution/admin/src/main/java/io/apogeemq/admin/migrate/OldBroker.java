@@ -23,20 +23,13 @@ record OldBroker(
         Map<String, Map<String, SortedMap<Integer, Long>>> offsets) {
 
     static OldBroker of(BrokerNode node, Member member) {
-        return new OldBroker(node, member, member.settings(), member.logEnd(), offsets(member));
-    }
-
-    private static Map<String, Map<String, SortedMap<Integer, Long>>> offsets(Member member) {
-        Map<String, Map<String, SortedMap<Integer, Long>>> all = new HashMap<>();
-        member.contents()
-                .consumerOffsets()
-                .forEach(
-                        (key, queues) -> {
-                            String topic = OffsetRow.topicIn(key);
-                            all.computeIfAbsent(topic, any -> new TreeMap<>())
-                                    .put(key.substring(topic.length() + 1), new TreeMap<>(queues));
-                        });
-        return all;
+        var broker =
+                new OldBroker(node, member, member.settings(), member.logEnd(), new HashMap<>());
+        for (var row : member.contents().consumerOffsets().entrySet()) {
+            String topic = OffsetRow.topicIn(row.getKey());
+            broker.raise(topic, row.getKey().substring(topic.length() + 1), row.getValue());
+        }
+        return broker;
     }
 
     String name() {

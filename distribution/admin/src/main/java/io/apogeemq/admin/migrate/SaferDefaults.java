@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.group.ClientConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Where our defaults are safer than Apache's in a way that an operator of its cluster will meet. Threads: stateless. */
@@ -35,44 +36,30 @@ final class SaferDefaults {
         return isApaches(key, theirs)
                 && BrokerConfigKeys.SCHEMA
                         .key(key)
-                        .filter(
-                                it ->
-                                        SettingValue.of(key, ours)
-                                                .equals(SettingValue.of(key, it.defaultText())))
-                        .isPresent();
+                        .map(it -> SettingValue.of(key, it.defaultText()))
+                        .equals(Optional.of(SettingValue.of(key, ours)));
     }
 
     /** @param set all members of the broker's replica set */
-    static List<Advice> of(AdminClient admin, Member broker, List<BrokerNode> set) {
-        Map<String, String> settings = broker.settings();
-        if (!Member.isApache(settings)) {
-            return List.of();
-        }
+    static List<Advice> of(
+            AdminClient admin, Member broker, Map<String, String> settings, List<BrokerNode> set) {
         List<Advice> found = new ArrayList<>();
         if (isOn(settings, FORCED_DELETION)) {
             found.add(note("full-disk", Map.of()));
         }
         if (!isOn(settings, "aclEnable") && !isOn(settings, "authenticationEnabled")) {
             List<String> strangers = publicAddresses(admin, broker.address(), set);
-            found.add(
-                    strangers.isEmpty()
-                            ? note("addresses", Map.of())
-                            : new Advice(
-                                    Kind.SAFER_DEFAULT,
-                                    Severity.WARNING,
-                                    "public",
-                                    strangers,
-                                    Map.of()));
+            var warning =
+                    new Advice(Kind.SAFER_DEFAULT, Severity.WARNING, "public", strangers, Map.of());
+            found.add(strangers.isEmpty() ? note("addresses", Map.of()) : warning);
         }
         if (isOn(settings, "enableControllerMode")
                 && set.size() >= 3
                 && "1".equals(settings.getOrDefault("minInSyncReplicas", "1"))) {
             found.add(note("two-copies", Map.of()));
         }
-        found.add(
-                note(
-                        "store-path",
-                        Map.of("path", settings.getOrDefault("storePathRootDir", "~/store"))));
+        String store = settings.getOrDefault("storePathRootDir", "~/store");
+        found.add(note("store-path", Map.of("path", store)));
         Stream.of("folders", "new-group", "filters", "timers", "commands")
                 .forEach(it -> found.add(note(it, Map.of())));
         return found;
@@ -90,18 +77,10 @@ final class SaferDefaults {
     private static List<String> publicAddresses(
             AdminClient admin, String broker, List<BrokerNode> set) {
         List<String> peers = new ArrayList<>(set.stream().map(BrokerNode::address).toList());
-        Asked.of(broker, () -> admin.cluster().producers(broker))
+        Asked.of(broker, () -> admin.cluster().producers(broker).values())
                 .answer()
-                .ifPresent(
-                        all ->
-                                all.values()
-                                        .forEach(
-                                                group ->
-                                                        group.forEach(
-                                                                it ->
-                                                                        peers.add(
-                                                                                it
-                                                                                        .remoteAddress()))));
+                .orElse(List.of())
+                .forEach(group -> group.forEach(it -> peers.add(it.remoteAddress())));
         Asked.of(broker, () -> consumers(admin, broker)).answer().ifPresent(peers::addAll);
         return peers.stream()
                 .map(it -> it.replaceAll("^.*/|[\\[\\]]|(%\\w+]?)?:\\d+$", ""))

@@ -1,6 +1,8 @@
 package io.apogeemq.admin.migrate;
 
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
@@ -23,8 +25,11 @@ final class Survey {
         this.settings = settings;
     }
 
-    /** @param speaksForSet whether its tables and settings count for the replica set */
-    static List<Advice> of(Member broker, boolean speaksForSet, String zone) {
+    /** @param set all members of the node's replica set */
+    static List<Advice> of(AdminClient admin, BrokerNode node, List<BrokerNode> set, String zone) {
+        // A slave may have another format than its master, but it has the same topics.
+        boolean speaksForSet = set.stream().noneMatch(it -> it.brokerId() < node.brokerId());
+        var broker = new Member(admin.cluster(), node.address());
         Map<String, String> settings = broker.settings();
         if (!Member.isApache(settings)) {
             return speaksForSet ? List.of(Advice.way("done")) : List.of();
@@ -32,6 +37,7 @@ final class Survey {
         Survey survey = new Survey(broker, settings);
         if (speaksForSet) {
             survey.examine();
+            survey.found.addAll(SaferDefaults.of(admin, broker, settings, set));
         } else if (survey.usesRocksDb() && !survey.isOn("enableDLegerCommitLog")) {
             survey.found.add(Advice.step("rocksdb"));
         }

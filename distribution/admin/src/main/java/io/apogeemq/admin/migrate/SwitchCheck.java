@@ -11,12 +11,12 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.MixedCluster;
 import io.apogeemq.admin.migrate.Leftovers.Kind;
 import io.apogeemq.admin.migrate.Leftovers.Leftover;
+import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.json.BoundBody;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -73,14 +73,12 @@ public final class SwitchCheck {
         if (call.arguments().has("registered")) {
             List<String> problems =
                     Waiting.until(call, () -> MixedCluster.of(call).problems(), List::isEmpty);
+            var lines =
+                    problems.isEmpty()
+                            ? List.of("All old brokers have registered with the nodes.")
+                            : problems;
             call.answerMembers(
-                    json -> json.strings("problems", problems),
-                    out ->
-                            (problems.isEmpty()
-                                            ? List.of(
-                                                    "All old brokers have registered with the nodes.")
-                                            : problems)
-                                    .forEach(out::println));
+                    json -> json.strings("problems", problems), out -> lines.forEach(out::println));
             return;
         }
         Look look = Waiting.until(call, () -> look(call), Look::canStop);
@@ -91,16 +89,13 @@ public final class SwitchCheck {
         MixedCluster cluster = MixedCluster.of(call);
         var system = new SystemTopics(cluster.brokers());
         List<String> problems = new ArrayList<>(cluster.problems());
+        Cluster brokers = call.admin().cluster();
         List<OldBroker> all =
                 answers(
-                        Asked.each(
-                                call.fanout(),
-                                cluster.oldBrokers(),
-                                it -> "broker '" + it.brokerName() + "' at " + it.address(),
-                                it ->
-                                        OldBroker.of(
-                                                it,
-                                                new Member(call.admin().cluster(), it.address()))),
+                        call,
+                        cluster.oldBrokers(),
+                        it -> "broker '" + it.brokerName() + "' at " + it.address(),
+                        it -> OldBroker.of(it, new Member(brokers, it.address())),
                         problems);
         List<OldBroker> counted = new ArrayList<>();
         for (OldBroker broker : all) {
@@ -119,14 +114,7 @@ public final class SwitchCheck {
                     return found.all();
                 };
         List<Leftover> leftovers =
-                answers(
-                                Asked.each(
-                                        call.fanout(),
-                                        all,
-                                        it -> "broker '" + it.name() + "'",
-                                        survey),
-                                problems)
-                        .stream()
+                answers(call, all, it -> "broker '" + it.name() + "'", survey, problems).stream()
                         .flatMap(List::stream)
                         .filter(isIgnored(call).negate())
                         .distinct()
@@ -138,7 +126,13 @@ public final class SwitchCheck {
                 problems.isEmpty() && leftovers.isEmpty());
     }
 
-    private static <T> List<T> answers(List<Asked<T>> asked, List<String> problems) {
+    private static <S, T> List<T> answers(
+            Invocation call,
+            List<S> servers,
+            Function<S, String> name,
+            Function<S, T> question,
+            List<String> problems) {
+        List<Asked<T>> asked = Asked.each(call.fanout(), servers, name, question);
         asked.stream()
                 .filter(it -> it.answer().isEmpty())
                 .forEach(it -> problems.add(it.server() + " can't be asked: " + it.problem()));
@@ -165,33 +159,29 @@ public final class SwitchCheck {
         }
         if (!evidence.isEmpty()
                 && !MixedCluster.names(call, MixedCluster.IGNORE_MASTER).contains(slave.name())) {
-            problems.add(
-                    MixedCluster.lacksMaster(
-                            slave.name(),
-                            "broker '"
-                                    + slave.name()
-                                    + "' at "
-                                    + slave.node().address()
-                                    + evidence));
+            String who = "broker '" + slave.name() + "' at " + slave.node().address();
+            problems.add(MixedCluster.lacksMaster(slave.name(), who + evidence));
         }
         return master.isEmpty() || !evidence.isEmpty();
     }
 
     /** A producer that names its queue needs no writable route, and one that sends once a night can't be seen. */
     private static void findSenders(Invocation call, OldBroker broker, Leftovers found) {
-        String address = broker.node().address();
+
         if (broker.mayBecomeMaster()
                 && !MixedCluster.refusesSends(broker.settings(), call.clock().millis())) {
             found.add(
                     Kind.SENDERS,
                     1,
                     "it still takes sends, also for read-only topics; when all topics have moved, run: mqadmin updateBrokerConfig -b %s -k %s -v %s"
-                            .formatted(address, MixedCluster.SENDS_FROM, MixedCluster.YEAR_3000));
+                            .formatted(
+                                    broker.node().address(),
+                                    MixedCluster.SENDS_FROM,
+                                    MixedCluster.YEAR_3000));
         } else if (broker.isMaster()) {
-            Map<String, String> status = call.admin().cluster().brokerStatus(address);
+            Member member = broker.member();
             boolean isStill =
-                    broker.member().logEnd() == broker.logEnd()
-                            && Long.parseLong(status.getOrDefault("dispatchBehindBytes", "0")) <= 0;
+                    member.status("dispatchBehindBytes") == 0 && member.logEnd() == broker.logEnd();
             found.add(Kind.SENDERS, isStill ? 0 : 1, "it has stored messages during the check");
         }
     }

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The messages in the topics and light queues of one of Apache's brokers that somebody may still want. Of a 4.9 broker it asks
@@ -47,6 +48,7 @@ final class UnreadMessages {
 
     private final AdminClient admin;
     private final OldBroker broker;
+    private final String address;
     private final List<OldBroker> all;
     private final Leftovers found;
     private final BrokerContents contents;
@@ -60,6 +62,7 @@ final class UnreadMessages {
     UnreadMessages(AdminClient admin, OldBroker broker, List<OldBroker> all, Leftovers found) {
         this.admin = admin;
         this.broker = broker;
+        this.address = broker.node().address();
         this.all = all;
         this.found = found;
         this.contents = broker.member().contents();
@@ -72,7 +75,7 @@ final class UnreadMessages {
         all.forEach(it -> it.offsets().values().forEach(readers -> known.addAll(readers.keySet())));
         Map<String, String> unseen = new TreeMap<>();
         for (String group : groups.keySet()) {
-            var members = admin.groups().members(broker.node().address(), group);
+            var members = admin.groups().members(address, group);
             members.ifPresent(it -> note(group, it));
             if (members.filter(it -> it.messageModel() == MessageModel.BROADCASTING).isPresent()) {
                 unseen.put(group, "broadcasts, and its stopped consumers can't be seen");
@@ -103,14 +106,10 @@ final class UnreadMessages {
                 findIn(config, listed.containsKey(topic));
             }
         }
-        unseen.forEach(
-                (group, why) ->
-                        found.add(
-                                Kind.UNSEEN,
-                                "",
-                                group,
-                                hasMessages ? 1 : 0,
-                                "group '" + group + "' " + why));
+        if (hasMessages) {
+            unseen.forEach(
+                    (it, why) -> found.add(Kind.UNSEEN, "", it, 1, "group '" + it + "' " + why));
+        }
     }
 
     private void note(String group, ConsumerConnection members) {
@@ -124,23 +123,15 @@ final class UnreadMessages {
         for (ClientConnection client : members.connectionSet()) {
             String id = client.clientId();
             Map<MessageQueue, Long> offsets = new HashMap<>();
-            Asked.of(id, () -> inspections.member(broker.node().address(), group, id))
-                    .answer()
+            var told = Asked.of(id, () -> inspections.member(address, group, id).mqTable());
+            told.answer()
                     .ifPresent(
-                            it ->
-                                    it.mqTable()
-                                            .forEach(
-                                                    (queue, at) ->
-                                                            offsets.put(queue, at.commitOffset())));
+                            it -> it.forEach((queue, at) -> offsets.put(queue, at.commitOffset())));
             Set<String> read = new HashSet<>(topics);
             offsets.keySet().forEach(it -> read.add(it.topic()));
             String who = "consumer '%s' of group '%s'".formatted(id, group);
-            broadcasters.add(
-                    new Broadcaster(
-                            group,
-                            offsets.isEmpty() ? who + ", which does not tell its offsets," : who,
-                            read,
-                            offsets));
+            who += offsets.isEmpty() ? ", which does not tell its offsets," : "";
+            broadcasters.add(new Broadcaster(group, who, read, offsets));
         }
     }
 
@@ -189,13 +180,8 @@ final class UnreadMessages {
         for (var offsets : broker.readersOf(topic).values()) {
             queues = offsets.isEmpty() ? queues : Math.max(queues, offsets.lastKey() + 1);
         }
-        var ranges =
-                QueueRanges.stored(
-                        contents,
-                        broker.name(),
-                        topic,
-                        queues,
-                        isListed ? contents.queues(topic) : Map.of());
+        Map<MessageQueue, TopicOffset> listed = isListed ? contents.queues(topic) : Map.of();
+        var ranges = QueueRanges.stored(contents, broker.name(), topic, queues, listed);
         long stored = QueueRanges.unread(ranges, any -> null);
         if (stored == 0) {
             return;
@@ -235,17 +221,15 @@ final class UnreadMessages {
         for (String reader : readers) {
             Map<Integer, Long> offsets =
                     broker.readersOf(topic).getOrDefault(reader, new TreeMap<>());
-            long unread =
-                    QueueRanges.unread(
-                            ranges,
-                            queue -> {
-                                Long offset = offsets.get(queue.queueId());
-                                // It is from an earlier topic of this name, unless a slave lacks
-                                // the end.
-                                boolean isBeyond =
-                                        offset != null && offset > ranges.get(queue).maxOffset();
-                                return isBeyond && broker.isMaster() ? null : offset;
-                            });
+            Function<MessageQueue, Long> valid =
+                    queue -> {
+                        long offset = offsets.getOrDefault(queue.queueId(), 0L);
+                        // Beyond a master's end, it is from an earlier topic of this name.
+                        return offset > ranges.get(queue).maxOffset() && broker.isMaster()
+                                ? 0
+                                : offset;
+                    };
+            long unread = QueueRanges.unread(ranges, valid);
             String group = reader.replaceFirst(BROADCAST_SUFFIX + '$', "");
             ofGroup(topic, group, "group '" + group + "'", unread, hint);
         }

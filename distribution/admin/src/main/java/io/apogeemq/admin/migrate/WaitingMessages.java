@@ -28,12 +28,14 @@ final class WaitingMessages {
     private static final String TIMERS = TopicName.TIMER_WHEEL;
 
     private final OldBroker broker;
+    private final Member member;
     private final BrokerContents contents;
     private final String reviveTopic;
 
     WaitingMessages(OldBroker broker) {
         this.broker = broker;
-        this.contents = broker.member().contents();
+        this.member = broker.member();
+        this.contents = member.contents();
         this.reviveTopic = TopicName.REVIVE_LOG_PREFIX + broker.settings().get("brokerClusterName");
     }
 
@@ -61,17 +63,15 @@ final class WaitingMessages {
         found.add(Kind.DEAD_LETTERS, givenUp, "it has given up " + givenUp + " transactions");
 
         Map<Integer, Long> delivered = contents.delayOffsets();
-        int levels =
-                broker.settings()
-                        .getOrDefault("messageDelayLevel", "")
-                        .strip()
-                        .split("\\s+", -1)
-                        .length;
-        long delayed =
-                QueueRanges.unread(
-                        QueueRanges.stored(
-                                contents, broker.name(), TopicName.SCHEDULE, levels, Map.of()),
-                        it -> delivered.get(it.queueId() + 1));
+        String levels = broker.settings().getOrDefault("messageDelayLevel", "").strip();
+        var ranges =
+                QueueRanges.stored(
+                        contents,
+                        broker.name(),
+                        TopicName.SCHEDULE,
+                        levels.split("\\s+", -1).length,
+                        Map.of());
+        long delayed = QueueRanges.unread(ranges, it -> delivered.get(it.queueId() + 1));
         found.add(
                 Kind.TIMERS, delayed, delayed + " delayed messages or retries wait for their time");
         if (broker.settings().containsKey("timerWheelEnable")) {
@@ -97,7 +97,7 @@ final class WaitingMessages {
         long sum =
                 end == 0
                         ? 0
-                        : popsIn(TIMERS, 0, end - status("timerOffsetBehind"), end)
+                        : popsIn(TIMERS, 0, end - member.status("timerOffsetBehind"), end)
                                 + timersOfPops();
         for (var queue : contents.queues(reviveTopic).entrySet()) {
             int id = queue.getKey().queueId();
@@ -128,7 +128,7 @@ final class WaitingMessages {
         if (stored == 0 || !broker.isOn("timerWheelEnable")) {
             return stored;
         }
-        long counted = status("timerCongestNum") - timersOfPops();
+        long counted = member.status("timerCongestNum") - timersOfPops();
         if (counted > 0) {
             return counted;
         }
@@ -142,12 +142,6 @@ final class WaitingMessages {
         return (scan.recalls.isEmpty() ? scan : new TimerScan(any -> true)).waiting();
     }
 
-    private long status(String key) {
-        Member member = broker.member();
-        return Long.parseLong(
-                member.cluster().brokerStatus(member.address()).getOrDefault(key, "0"));
-    }
-
     /** An entry that the broker does not list counts as one with such a tag. */
     private void forEachOffset(
             String topic,
@@ -158,11 +152,8 @@ final class WaitingMessages {
             LongConsumer use) {
         for (long at = Math.max(0, from); at < end; ) {
             int count = (int) Math.min(end - at, ConsumeQueueEntries.MAX_ENTRIES);
-            var entries =
-                    contents.entries(
-                                    new QueryConsumeQueueRequestHeader(
-                                            topic, queueId, at, count, ""))
-                            .entries();
+            var asked = new QueryConsumeQueueRequestHeader(topic, queueId, at, count, "");
+            var entries = contents.entries(asked).entries();
             for (int i = 0; i < (entries.isEmpty() ? count : entries.size()); i++, at++) {
                 if (entries.isEmpty() || hasTag.test(entries.get(i).tagsCode())) {
                     use.accept(at);
@@ -179,7 +170,7 @@ final class WaitingMessages {
         private final Set<Timer> recalls = new HashSet<>();
         private final long passedSecond = contents.timerProgress().second();
         private final long end = contents.nextOffset(TIMERS, 0);
-        private final long takenIn = end - status("timerOffsetBehind");
+        private final long takenIn = end - member.status("timerOffsetBehind");
         private long next;
         private long unreadable;
 

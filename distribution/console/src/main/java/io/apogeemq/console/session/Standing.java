@@ -14,7 +14,6 @@ import io.apogeemq.remoting.protocol.guard.Identity;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -52,7 +51,7 @@ record Standing(Map<String, Reply> replies, Reach reach) {
         try {
             List<Told> all =
                     roster.all()
-                            .ask(broker -> ask(admin, broker.brokerName(), broker.address(), user))
+                            .ask(it -> ask(admin, it.brokerName(), it.address(), user))
                             .values();
             return new Standing(
                     all.stream().collect(Collectors.toMap(Told::brokerName, Told::reply)),
@@ -69,16 +68,10 @@ record Standing(Map<String, Reply> replies, Reach reach) {
 
     /** Whether a NameServer answers, and lets anybody in. Without brokers, nothing else says if the cluster is open. */
     static boolean isOpenWithoutBrokers(AdminClient admin, Fanout fanout) {
-        List<Reply> replies =
-                fanout
-                        .each(
-                                admin.connections().nameServers().addressList(),
-                                it ->
-                                        Asked.of(it, () -> ask(admin, NAME_SERVERS, it, "").reply())
-                                                .answer())
-                        .stream()
-                        .flatMap(Optional::stream)
-                        .toList();
+        List<String> all = admin.connections().nameServers().addressList();
+        var asked =
+                Asked.each(fanout, all, it -> it, it -> ask(admin, NAME_SERVERS, it, "").reply());
+        List<Reply> replies = asked.stream().flatMap(it -> it.answer().stream()).toList();
         return !replies.isEmpty() && !replies.contains(Reply.REFUSED);
     }
 
