@@ -202,7 +202,8 @@ class RelayTest {
         play(
                 client -> {
                     handOverSlowly();
-                    cluster.time.sleep(50 * Timeline.MILLISECOND);
+                    // The master first hears from its controller, and a packet can take 100 ms.
+                    cluster.time.sleep(400 * Timeline.MILLISECOND);
 
                     for (BrokerHost asked : List.of(master, slave)) {
                         long begin = cluster.time.now();

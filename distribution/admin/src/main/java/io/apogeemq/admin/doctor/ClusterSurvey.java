@@ -9,6 +9,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.growth.Setting;
@@ -235,7 +236,10 @@ public final class ClusterSurvey {
                 server.brokerName().isEmpty()
                         ? () -> inspections.brokersAt(address)
                         : () -> status(admin, address);
-        return !Asked.of(address, question).isSilent();
+        // The question may share the first one's attempt to connect, which is about to time out.
+        Deadline ofFirst = Deadline.after(Asked.TIMEOUT.dividedBy(2), clock);
+        return !Asked.of(address, question).isSilent()
+                || (!ofFirst.hasPassed() && !Asked.of(address, question).isSilent());
     }
 
     void pause(Duration time) {

@@ -168,6 +168,7 @@ class CopyJobTest {
                 startSingle(
                         "a",
                         "group",
+                        "cleanFileForciblyEnable=true",
                         "cleanResourceInterval=100",
                         "deleteCommitLogFilesInterval=1");
         BrokerServer target = startSingle("t", "other", "maxMessageSize=2000");

@@ -271,7 +271,8 @@ class LogRepairTest {
         LogDamage.at(store("a"), "ticks");
         group.disk("a").fillTo(88);
 
-        BrokerServer master = startMaster("cleanResourceInterval=100");
+        BrokerServer master =
+                startMaster("cleanResourceInterval=100", "cleanFileForciblyEnable=true");
 
         await().atMost(PATIENCE)
                 .until(() -> !group.rows(master).get("commitLogMinOffset").equals("0"));
