@@ -15,6 +15,7 @@ import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.replica.ConfirmedFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
@@ -158,6 +159,8 @@ public final class Follower implements AutoCloseable {
             }
         } catch (IOException e) {
             problem(reason(e), now.map(Master::address));
+        } catch (UncheckedIOException e) {
+            problem(reason(e.getCause()), now.map(Master::address));
         } catch (RuntimeException e) { // another process may answer anything
             problem("an answer makes no sense: " + e, now.map(Master::address));
         }

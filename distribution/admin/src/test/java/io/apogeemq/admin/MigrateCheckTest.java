@@ -173,12 +173,13 @@ class MigrateCheckTest {
 
     @Test
     void nothingAdvisesCarryingApachesUnsafeDefaultsOver() {
-        settings = OF_4_9 + "cleanFileForciblyEnable=true timerMaxDelaySec=259200";
+        String unsafe = OF_4_9 + "cleanFileForciblyEnable=true timerMaxDelaySec=259200";
+        settings = unsafe;
 
         assertEquals("live", cases(check("--output", "json"), false));
 
         String shared = "brokerName=a mappedFileSizeCommitLog=1073741824 messageDelayLevel=1s ";
-        settings += " brokerRole=ASYNC_MASTER brokerId=0 " + shared;
+        settings = unsafe + " brokerRole=ASYNC_MASTER brokerId=0 " + shared;
         try (var ours = new ScriptedNameServer(RequestCode.GET_BROKER_CONFIG)) {
             String slave =
                     shared

@@ -54,7 +54,7 @@ class FullDiskTest extends ScriptedSites {
 
         fillTo(87);
         catchUp("billing", ORDERS);
-        assertRefused(FLOOD, "topic 'Flood', which no group reads");
+        assertRefused(FLOOD, "topic 'Flood' without a group");
         assertKept();
         catchUp("drain", FLOOD);
         awaitDeleted();

@@ -12,6 +12,7 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -192,6 +193,11 @@ public final class ReplicaLog {
                     if (last.isPresent()) {
                         return last;
                     }
+                } catch (
+                        InternalError
+                                e) { // a full tmpfs has no page for the unwritten end of a file
+                    throw new UncheckedIOException(
+                            new IOException("the disk is full or fails: " + file.path(), e));
                 } finally {
                     file.release();
                 }

@@ -15,7 +15,7 @@ public record LogHolder(String group, String topic, long messages, long ageMilli
     /** For a sentence. */
     public String name() {
         return group.isEmpty()
-                ? "topic '" + topic + "', which no group reads,"
+                ? "topic '" + topic + "' without a group"
                 : "group '" + group + "' in topic '" + topic + "'";
     }
 }
