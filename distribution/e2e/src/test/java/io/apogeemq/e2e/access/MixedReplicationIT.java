@@ -77,7 +77,7 @@ class MixedReplicationIT {
 
             String copied =
                     admin.cluster().brokerStatus(cluster.address("ours")).get("commitLogMaxOffset");
-            assertTrue(Long.parseLong(copied) < 40 * body.length, copied);
+            assertTrue(Long.parseLong(copied) < 40L * body.length, copied);
         }
     }
 
