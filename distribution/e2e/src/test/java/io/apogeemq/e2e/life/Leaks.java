@@ -33,6 +33,9 @@ final class Leaks {
                             "PasswordTurns\\$Lane$",
                             // Each term has a line in the file of epochs.
                             "EpochFile\\$Epoch$",
+                            // A set that was down must learn of deleted users. Their number has a
+                            // limit.
+                            "access\\.UserVersion$",
                             // Refusals have at most 300 rows.
                             "inspect\\.Refused|RefusalCounts\\$",
                             // The offsets of a deleted topic stay while the log has its records.
