@@ -79,6 +79,8 @@ final class SmallDisks {
 
     /** Stores that share a disk take turns, and can't delete eight small files a second. So some sends are refused. */
     void fill() {
+        // Nobody reads the load, so only a short retention lets its files go.
+        nodes.mqadmin("updateTopic -c DefaultCluster -t Bench -a +retention=2s");
         try (OsProcess load = nodes.beginMqadmin(LOAD)) {
             load.awaitExit(Duration.ofMinutes(4));
             LifeIT.say(String.join("\n", load.out()));
