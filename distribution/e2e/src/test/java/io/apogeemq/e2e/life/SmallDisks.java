@@ -10,7 +10,6 @@ import io.apogeemq.e2e.journey.BusyCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Moves stopped nodes to small disks of one size, and fills these together. */
@@ -49,18 +48,20 @@ final class SmallDisks {
             nodes.start(node);
         }
         nodes.controllers().awaitWhole();
-        // The earlier steps leave topics that nobody has read. From here on, nothing expires.
-        String topics =
-                Pattern.compile("\"topic\": ?\"([^\"]+)\"")
-                        .matcher(nodes.mqadmin("freeDisk --output json"))
-                        .results()
-                        .map(it -> it.group(1))
-                        .distinct()
-                        .collect(Collectors.joining(","));
-        if (!topics.isEmpty()) {
-            LifeIT.say(nodes.mqadmin("freeDisk --dropUnconsumed -t " + topics));
-        }
+        // The earlier steps leave unread messages. From here on, nothing expires.
+        giveUp("-t", "topicList");
+        giveUp("-g", "groupList");
         nodes.mqadmin("updateBrokerConfig -c DefaultCluster -k fileReservedTime -v 72h");
+    }
+
+    private void giveUp(String option, String listing) {
+        String names =
+                nodes.mqadmin(listing)
+                        .lines()
+                        .filter(it -> !it.startsWith("#"))
+                        .map(it -> it.split(" ", -1)[0])
+                        .collect(Collectors.joining(","));
+        nodes.mqadmin("freeDisk --dropUnconsumed " + option + " " + names);
     }
 
     /** See {@link Flood}. */
