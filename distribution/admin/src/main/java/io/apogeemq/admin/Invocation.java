@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Clock;
@@ -135,7 +134,7 @@ public final class Invocation implements AutoCloseable {
         if (own == null || !own.nameServers().equals(nameServers)) {
             return Optional.empty();
         }
-        var inspections = new Inspections(admin().connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(admin());
         Asked<NodeState> node = Asked.of(nameServers, inspections::anyNode);
         node = node.isSilent() ? Asked.of(nameServers, inspections::anyNode) : node; // a cold start
         return Plan.newestOf(node.answer().stream().toList())

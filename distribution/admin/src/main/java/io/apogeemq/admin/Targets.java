@@ -1,7 +1,7 @@
 package io.apogeemq.admin;
 
 import io.apogeemq.admin.census.Census;
-import io.apogeemq.admin.census.GoneSets;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.admin.operation.Change;
 import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.BrokerNode;
@@ -165,12 +165,8 @@ public final class Targets extends Change {
             return; // the user may have only the rights for its own group
         }
         List<String> gone =
-                GoneSets.ask(
-                        admin.connections(),
-                        call.fanout(),
-                        admin.nameServers().addresses(),
-                        registered,
-                        it -> clusterName.map(it::equals).orElse(true));
+                GoneSets.ask(admin, call.fanout())
+                        .down(registered, it -> clusterName.map(it::equals).orElse(true));
         for (String set : gone) {
             call.warn("the figures may be incomplete: replica set '" + set + "' is down");
         }

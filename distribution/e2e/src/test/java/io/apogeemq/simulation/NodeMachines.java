@@ -1,9 +1,9 @@
 package io.apogeemq.simulation;
 
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.setup.PlanEditor;
 import io.apogeemq.admin.setup.ReplaceNodeOverClient;
-import io.apogeemq.admin.setup.RunningNodes;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import java.util.ArrayList;
@@ -182,7 +182,9 @@ final class NodeMachines {
                         "addNode --status",
                         admin ->
                                 found.set(
-                                        new RunningNodes(admin, new Fanout(Runnable::run)).plan()))
+                                        NodeInventory.askThoroughly(
+                                                        admin, new Fanout(Runnable::run))
+                                                .plan()))
                 .endWithin(PATIENCE);
         found.get().filter(it -> it.isNewerThan(known)).ifPresent(this::writeFiles);
     }

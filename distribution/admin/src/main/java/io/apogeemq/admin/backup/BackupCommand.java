@@ -9,9 +9,9 @@ import io.apogeemq.admin.ReadRate;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.Census;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.admin.setup.RunningNodes;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
@@ -128,8 +128,7 @@ public final class BackupCommand {
 
     /** Once machines were added or removed, the administrator's folders no longer say where the sets belong. */
     private static void savePlan(Invocation call, Path file) {
-        Optional<Plan> plan =
-                new RunningNodes(call.admin(), call.fanout()).plan().filter(Plan::isRecorded);
+        Optional<Plan> plan = NodeInventory.askThoroughly(call.admin(), call.fanout()).recorded();
         try {
             if (plan.isPresent()) {
                 new OperatorFile(file).replace(plan.get().text().getBytes(StandardCharsets.UTF_8));

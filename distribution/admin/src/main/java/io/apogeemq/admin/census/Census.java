@@ -1,7 +1,8 @@
 package io.apogeemq.admin.census;
 
+import static io.apogeemq.admin.doctor.Topology.ANY_CLUSTER;
+
 import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Quorum;
 import io.apogeemq.admin.doctor.Topology;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
@@ -12,7 +13,6 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
-import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -46,7 +45,6 @@ public record Census(
 
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final int ATTEMPTS = 3;
-    private static final String ANY_CLUSTER = "";
 
     /**
      * A replica set that can't take a change now.
@@ -79,52 +77,19 @@ public record Census(
                         .thenComparing(BrokerNode::brokerName)
                         .thenComparing(BrokerNode::brokerId));
 
-        SortedMap<String, Missing> missing = new TreeMap<>();
-        unregistered(admin, servers)
-                .forEach(
-                        (name, cluster) ->
-                                missing.put(
-                                        name,
-                                        new Missing(
-                                                name,
-                                                cluster,
-                                                true,
-                                                "has no master, and none of its brokers is registered")));
-        brokers.forEach(
-                it ->
-                        missing.put(
-                                it.brokerName(),
-                                new Missing(
-                                        it.brokerName(), it.cluster(), false, "has no master")));
-        for (BrokerNode master : brokers.stream().filter(BrokerNode::isMaster).toList()) {
-            String name = master.brokerName();
-            missing.remove(name);
-            servers.settings().stream()
-                    .filter(it -> it.server().equals(master.address()) && it.isSilent())
-                    .forEach(
-                            it ->
-                                    missing.put(
-                                            name,
-                                            new Missing(
-                                                    name,
-                                                    master.cluster(),
-                                                    false,
-                                                    "does not answer at "
-                                                            + it.server()
-                                                            + ": "
-                                                            + it.problem())));
+        var clusters = servers.replicaSets(it -> clusterOf(admin, servers, it));
+        brokers.forEach(it -> clusters.put(it.brokerName(), it.cluster()));
+        Set<String> retired = servers.gone().retired();
+        clusters.keySet().removeAll(retired);
+        List<Missing> missing = new ArrayList<>();
+        for (String name : clusters.keySet()) {
+            var members = brokers.stream().filter(it -> it.brokerName().equals(name)).toList();
+            problemOf(members, servers)
+                    .map(it -> new Missing(name, clusters.get(name), members.isEmpty(), it))
+                    .ifPresent(missing::add);
         }
-        Set<String> retired =
-                servers.gone().stream()
-                        .flatMap(it -> it.answer().stream())
-                        .flatMap(it -> it.retired().stream())
-                        .collect(Collectors.toUnmodifiableSet());
-        missing.keySet().removeAll(retired);
         return new Census(
-                List.copyOf(brokers),
-                List.copyOf(missing.values()),
-                retired,
-                !servers.nodes().isEmpty());
+                List.copyOf(brokers), List.copyOf(missing), retired, !servers.nodes().isEmpty());
     }
 
     /** Repeats the census of a part, by the client's clock, until no set is missing or the time is over. */
@@ -204,7 +169,7 @@ public record Census(
     private static Topology survey(AdminClient admin, Fanout fanout) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Topology servers = new ClusterSurvey(admin, fanout).servers();
-            if (!servers.gone().stream().allMatch(Asked::isSilent)) {
+            if (!servers.gone().answers().stream().allMatch(Asked::isSilent)) {
                 return servers;
             }
         }
@@ -218,63 +183,35 @@ public record Census(
                 && (one.brokerId() == other.brokerId() || one.address().equals(other.address()));
     }
 
-    /** The cluster of each set that is known apart from the routes. */
-    private static Map<String, String> unregistered(AdminClient admin, Topology servers) {
-        Map<String, String> clusters = new TreeMap<>();
-        servers.nodes()
-                .forEach(
-                        node ->
-                                node.logEnds()
-                                        .keySet()
-                                        .forEach(it -> clusters.put(it, ANY_CLUSTER)));
-        servers.layout()
-                .ifPresent(
-                        layout ->
-                                layout.sets()
-                                        .forEach(it -> clusters.put(it.brokerName(), ANY_CLUSTER)));
-        for (Quorum controllers : servers.controllers()) {
-            var sets =
-                    controllers
-                            .elections()
-                            .answer()
-                            .map(SyncStateData::replicasInfoTable)
-                            .orElse(Map.of());
-            sets.forEach(
-                    (name, set) -> {
-                        if (servers.registry().brokers().stream()
-                                .noneMatch(it -> it.brokerName().equals(name))) {
-                            clusterOf(admin, servers, set).ifPresent(it -> clusters.put(name, it));
-                        }
-                    });
+    /** Empty if the set with these registered members can take a change. */
+    private static Optional<String> problemOf(List<BrokerNode> members, Topology servers) {
+        if (members.isEmpty()) {
+            return Optional.of("has no master, and none of its brokers is registered");
         }
-        List<GoneBrokers> told =
-                servers.gone().stream().flatMap(it -> it.answer().stream()).toList();
-        told.forEach(
-                one ->
-                        one.waiting()
-                                .forEach(it -> clusters.putIfAbsent(it.brokerName(), ANY_CLUSTER)));
-        told.forEach(one -> one.names().forEach(it -> clusters.put(it.brokerName(), it.cluster())));
-        return clusters;
+        Optional<BrokerNode> master = members.stream().filter(BrokerNode::isMaster).findFirst();
+        if (master.isEmpty()) {
+            return Optional.of("has no master");
+        }
+        return servers.settings().stream()
+                .filter(it -> it.server().equals(master.get().address()) && it.isSilent())
+                .findFirst()
+                .map(it -> "does not answer at " + it.server() + ": " + it.problem());
     }
 
     /** Controllers may serve several clusters. Empty for a set whose master runs with other NameServers. */
     private static Optional<String> clusterOf(
             AdminClient admin, Topology servers, SyncStateData.Group set) {
         String master = set.masterAddress();
-        Optional<Map<String, String>> settings = Optional.empty();
-        if (set.inSyncReplicas().stream()
-                .anyMatch(it -> it.alive() && it.brokerAddress().equals(master))) {
-            var cluster = AdminClient.over(admin.connections(), Asked.TIMEOUT).cluster();
-            settings =
-                    Asked.<Map<String, String>>of(master, () -> cluster.brokerConfig(master))
-                            .answer();
-        }
+        var cluster = AdminClient.over(admin.connections(), Asked.TIMEOUT).cluster();
+        Optional<SortedMap<String, String>> settings =
+                set.hasMaster()
+                        ? Asked.of(master, () -> cluster.brokerConfig(master)).answer()
+                        : Optional.empty();
         if (settings.isEmpty()) {
             return Optional.of(ANY_CLUSTER);
         }
         Set<String> ours =
-                servers.settings().stream()
-                        .flatMap(it -> it.answer().stream())
+                Asked.answers(servers.settings())
                         .flatMap(Census::nameServers)
                         .collect(Collectors.toSet());
         return settings.filter(it -> ours.isEmpty() || nameServers(it).anyMatch(ours::contains))

@@ -141,12 +141,7 @@ final class Bundle implements AutoCloseable {
         List<String> registered =
                 found.registry().brokers().stream().map(BrokerNode::address).toList();
         Stream<String> lost = found.lost().values().stream().map(GoneBrokers.Name::address);
-        Stream<String> members =
-                found.controllers().stream()
-                        .flatMap(it -> it.elections().answer().stream())
-                        .flatMap(it -> it.replicasInfoTable().values().stream())
-                        .flatMap(SyncStateData.Group::members)
-                        .map(SyncStateData.Replica::brokerAddress);
+        Stream<String> members = found.replicas().map(SyncStateData.Replica::brokerAddress);
         for (String address : Stream.concat(lost, members).distinct().sorted().toList()) {
             if (!registered.contains(address)) {
                 hasGaps = true;

@@ -7,16 +7,19 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.WaitProgress;
 import io.apogeemq.admin.doctor.ChangingNodes;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.doctor.NodeLayout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
+import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.admin.SettingRows;
+import io.apogeemq.remoting.protocol.controller.StoredPlan;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import java.time.Duration;
@@ -99,31 +102,31 @@ public final class CheckNodes {
 
     /** The step of a plan comes first, and then what nodes and their replica sets wait for. */
     private static Look look(Invocation call) {
-        NodeStates states =
+        NodeInventory nodes =
                 call.hasNameServers()
-                        ? NodeStates.ask(call.admin(), call.fanout())
-                        : NodeStates.NONE;
-        Optional<PlannedStop> stop = PlannedStop.of(call, states);
-        Optional<NodeLayout> layout = states.layout().filter(it -> stop.isEmpty());
+                        ? NodeInventory.ask(call.admin(), call.fanout())
+                        : NodeInventory.NONE;
+        Optional<PlannedStop> stop = PlannedStop.of(call, nodes);
+        Optional<NodeLayout> layout = NodeLayout.of(nodes, List.of()).filter(it -> stop.isEmpty());
         List<String> obstacles = new ArrayList<>();
         layout.flatMap(ChangingNodes::progressOf)
                 .ifPresent(it -> obstacles.add(ChangingNodes.words(it)));
-        Look found = askControllers(call, stop, states);
+        Look found = askControllers(call, stop, nodes);
         if (!found.obstacles().isEmpty()) {
-            obstacles.addAll(states.withSets(call.admin()).obstacles());
+            obstacles.addAll(nodes.obstacles(nodes.knownElections(call.admin())));
         }
         obstacles.addAll(found.obstacles());
         return new Look(
                 stop,
                 obstacles,
                 layout,
-                states.absent().isEmpty() ? found.stage() : states.attendance());
+                nodes.absent().isEmpty() ? found.stage() : attendance(nodes));
     }
 
     private static Look askControllers(
-            Invocation call, Optional<PlannedStop> stop, NodeStates states) {
-        Optional<Plan> plan = states.recorded();
-        String controllers = plan.isPresent() ? states.controllers() : controllers(call, states);
+            Invocation call, Optional<PlannedStop> stop, NodeInventory nodes) {
+        Optional<Plan> plan = nodes.recorded();
+        String controllers = plan.isPresent() ? nodes.controllers() : controllers(call, nodes);
         try {
             NodeSurvey survey = NodeSurvey.take(call.admin(), controllers, plan);
             List<String> obstacles =
@@ -133,22 +136,53 @@ public final class CheckNodes {
                                     : survey.gaps(
                                             call.context().map(Context::nodes).orElse(List.of())));
             // Just after addNode or removeNode, only the controllers have the plan.
-            obstacles.addAll(0, states.behind(controllers, call.admin()));
+            obstacles.addAll(0, behind(nodes, controllers, call.admin()));
             return new Look(stop, obstacles, Optional.empty(), survey.stage());
         } catch (MqException e) { // also a refusal: controllers know no user until a master runs
             return new Look(
                     stop,
                     List.of("the state of the cluster is not known: " + e.getMessage()),
                     Optional.empty(),
-                    states.attendance());
+                    attendance(nodes));
         }
     }
 
+    /** Why these nodes lag behind the plan of the leading controller. Throws if that does not answer. */
+    private static List<String> behind(NodeInventory nodes, String controllers, AdminClient admin) {
+        String leader = admin.controllers().metadata(controllers).controllerLeaderAddress();
+        if (leader.isEmpty()) {
+            return List.of("no controller leads; more than half of them must run");
+        }
+        Asked<StoredPlan> newest = Asked.of(leader, () -> Asked.inspections(admin).planAt(leader));
+        if (newest.isSilent()) {
+            throw new MqException(
+                    ErrorCategory.BUSY,
+                    "the leading controller does not answer: " + newest.problem());
+        }
+        long version = newest.answer().map(StoredPlan::version).orElse(0L);
+        if (nodes.states().isEmpty()) {
+            return version == 0 ? List.of() : List.of("no node tells its plan");
+        }
+
+        return nodes.states().stream()
+                .filter(it -> nodes.names().contains(it.name()))
+                .filter(it -> Plan.parse(it.plan()).version() < version)
+                .map(it -> it.name() + " has yet to take the newest plan of the nodes")
+                .toList();
+    }
+
+    private static String attendance(NodeInventory nodes) {
+        int answering = nodes.states().size();
+        return answering == 0
+                ? "no node answers yet"
+                : "%d of %d nodes answer".formatted(answering, answering + nodes.absent().size());
+    }
+
     /** Those that are given may have been replaced. */
-    private static String controllers(Invocation call, NodeStates states) {
+    private static String controllers(Invocation call, NodeInventory nodes) {
         return Stream.concat(
                         Stream.of(call.arguments().require("controllerAddress")),
-                        states.nodes().stream().map(NodeState::controllers))
+                        nodes.states().stream().map(NodeState::controllers))
                 .flatMap(it -> ClusterPlan.split(it).stream())
                 .distinct()
                 .collect(Collectors.joining(";"));

@@ -6,12 +6,16 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.ServersSecret;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.setup.SilentNode;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.controller.ChooseLogRequestHeader.Choice;
 import io.apogeemq.remoting.protocol.controller.MemberLog;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
+import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
 import io.apogeemq.remoting.protocol.controller.Undecided;
 import io.apogeemq.remoting.protocol.controller.Undecided.Obstacle;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The command foundCluster: lists what each node has of its cluster, and decides what the nodes can't decide themselves.
@@ -35,6 +40,10 @@ public final class FoundCluster {
 
     private final Invocation call;
     private final SortedMap<String, String> chosen = new TreeMap<>(); // the master, by replica set
+
+    // Of the latest survey.
+    private NodeInventory nodes;
+    private SyncStateData elections;
 
     private FoundCluster(Invocation call) {
         this.call = call;
@@ -60,32 +69,32 @@ public final class FoundCluster {
             throw new UsageProblem("choose either --restored or --longest");
         }
         boolean decides = has("force") || has("restored") || has("longest");
-        NodeStates states = survey();
+        survey();
         if (has("without")) {
-            goOnWithout(call.arguments().require("without"), states);
+            goOnWithout(call.arguments().require("without"));
             call.pause(POLL.toNanos());
-            states = survey();
+            survey();
         }
         if (has("force")) {
-            ClusterPlan plan = states.layout().orElseThrow().now();
-            states.absent().forEach(it -> SilentNode.requireDead(call, plan, it));
+            ClusterPlan plan = nodes.plan().orElseThrow().now();
+            nodes.absent().forEach(it -> SilentNode.requireDead(call, plan, it));
         }
         long deadline = call.clock().nanoTime() + PATIENCE.toNanos();
-        while (decides && step(states) && call.clock().nanoTime() - deadline < 0) {
+        while (decides && step() && call.clock().nanoTime() - deadline < 0) {
             call.pause(POLL.toNanos());
-            states = survey();
+            survey();
         }
-        print(states);
+        print();
     }
 
-    private void goOnWithout(String machine, NodeStates states) {
-        if (states.nodes().stream().anyMatch(it -> it.nodes().contains(machine))) {
+    private void goOnWithout(String machine) {
+        if (nodes.states().stream().anyMatch(it -> it.nodes().contains(machine))) {
             throw new CommandFailed(
                     "'"
                             + machine
                             + "' is a node of the cluster; start it, or go on without its data with --force");
         }
-        for (NodeState node : states.nodes()) {
+        for (NodeState node : nodes.states()) {
             if (node.absent().contains(machine)) {
                 String address = ClusterPlan.nameServerOf(node.name());
                 ServersSecret.atControllers(call, it -> it.foundClusterWithout(address, machine));
@@ -97,46 +106,45 @@ public final class FoundCluster {
         return call.arguments().has(flag);
     }
 
-    private NodeStates survey() {
-        NodeStates states = NodeStates.ask(call.admin(), call.fanout()).withSets(call.admin());
-        if (states.nodes().isEmpty()) {
+    private void survey() {
+        nodes = NodeInventory.ask(call.admin(), call.fanout());
+        elections = nodes.knownElections(call.admin());
+        if (nodes.states().isEmpty()) {
             throw new CommandFailed(
                     "no node answers at "
                             + call.nameServers()
                             + "; try again when they have started. With TLS, this command needs --context");
         }
-        return states;
     }
 
     /** Takes the decisions that are due, and returns whether more may follow. */
-    private boolean step(NodeStates states) {
-        List<NodeState> waiting = states.nodes().stream().filter(NodeState::isWaiting).toList();
-        if (!states.hasMajority()) {
+    private boolean step() {
+        List<NodeState> waiting = nodes.states().stream().filter(NodeState::isWaiting).toList();
+        if (!hasMajority()) {
             return false;
         }
         if (!waiting.isEmpty() && !has("force")) {
-            return states.absent().isEmpty()
-                    && states.mayHaveLog(); // then they go on by themselves
+            return nodes.absent().isEmpty() && mayHaveLog(); // then they go on by themselves
         }
         for (NodeState node : waiting) {
             String address = ClusterPlan.nameServerOf(node.name());
             ServersSecret.atControllers(call, it -> it.foundCluster(address));
         }
         boolean isBusy = false;
-        for (String set : states.replicaSets()) {
-            isBusy |= step(states, set);
+        for (String set : nodes.replicaSets()) {
+            isBusy |= step(set);
         }
         return isBusy;
     }
 
-    private boolean step(NodeStates states, String set) {
-        Undecided undecided = states.undecided().get(set);
+    private boolean step(String set) {
+        Undecided undecided = elections.undecided().get(set);
         // A member that runs is never left out, however long its store takes to open.
-        if (!states.isEveryRunningMemberKnown(set)) {
+        if (!isEveryRunningMemberKnown(set)) {
             return true;
         }
         if (undecided == null || undecided.obstacle() == Obstacle.COMPARING) {
-            return undecided != null || !states.hasMaster(set);
+            return undecided != null || !hasMaster(set);
         }
         Optional<Choice> choice = choiceFor(undecided);
         if (choice.isEmpty()) {
@@ -148,7 +156,7 @@ public final class FoundCluster {
                     it ->
                             chosen.put(
                                     set,
-                                    it.chooseLog(states.controllers(), set, choice.get())
+                                    it.chooseLog(nodes.controllers(), set, choice.get())
                                             .masterAddress()));
             return true;
         } catch (BrokerRefusedException e) {
@@ -158,6 +166,31 @@ public final class FoundCluster {
             call.warn(e.getMessage());
             return false;
         }
+    }
+
+    /** Whether more than half of the nodes with a controller answer. */
+    private boolean hasMajority() {
+        List<String> voters = nodes.plan().orElseThrow().now().controllerNodes();
+        return 2 * voters.stream().filter(nodes.absent()::contains).count() < voters.size();
+    }
+
+    private boolean mayHaveLog() {
+        return nodes.states().stream()
+                .anyMatch(it -> it.hasLog() || it.logEnds().containsValue(NodeState.OPENING));
+    }
+
+    private boolean hasMaster(String set) {
+        return known(set).anyMatch(Group::hasMaster);
+    }
+
+    /** Whether the controllers hear from all brokers of a set that run or start. */
+    private boolean isEveryRunningMemberKnown(String set) {
+        return known(set).flatMap(Group::members).filter(Replica::alive).count()
+                >= nodes.states().stream().filter(it -> it.logEnds().containsKey(set)).count();
+    }
+
+    private Stream<Group> known(String set) {
+        return Stream.ofNullable(elections.replicasInfoTable().get(set));
     }
 
     private Optional<Choice> choiceFor(Undecided set) {
@@ -172,30 +205,31 @@ public final class FoundCluster {
         return Optional.of(Choice.PRESENT).filter(it -> has("force") && !isOpenChoice);
     }
 
-    private void print(NodeStates states) {
-        List<String> obstacles = new ArrayList<>(states.obstacles());
-        if (!states.hasMajority()) {
-            obstacles.add("more than half of the controllers must run: " + states.controllers());
-        } else if (obstacles.isEmpty() && states.sets().replicasInfoTable().isEmpty()) {
+    private void print() {
+        List<String> obstacles = new ArrayList<>(nodes.obstacles(elections));
+        if (!hasMajority()) {
+            obstacles.add("more than half of the controllers must run: " + nodes.controllers());
+        } else if (obstacles.isEmpty() && elections.replicasInfoTable().isEmpty()) {
             obstacles.add(
                     "the controllers have no leader yet; beside an empty one, both others must run");
         } else if (obstacles.isEmpty()) {
-            states.replicaSets().stream()
-                    .filter(it -> !states.hasMaster(it))
+            nodes.replicaSets().stream()
+                    .filter(it -> !hasMaster(it))
                     .forEach(it -> obstacles.add(it + " has no master yet"));
         }
+        SortedMap<String, Undecided> undecided = new TreeMap<>(elections.undecided());
         call.answerMembers(
                 json ->
                         json.member("ok", obstacles.isEmpty())
-                                .objects("nodes", states.nodes())
-                                .strings("absent", states.absent())
-                                .objectsByName("undecided", states.undecided())
+                                .objects("nodes", nodes.states())
+                                .strings("absent", nodes.absent())
+                                .objectsByName("undecided", undecided)
                                 .texts("chosen", chosen)
                                 .strings("obstacles", obstacles),
                 out -> {
-                    states.nodes().forEach(it -> out.println(line(it)));
-                    states.absent().forEach(it -> out.println(it + ": does not answer"));
-                    states.undecided().forEach((name, set) -> printLogs(name, set, out));
+                    nodes.states().forEach(it -> out.println(line(it)));
+                    nodes.absent().forEach(it -> out.println(it + ": does not answer"));
+                    undecided.forEach((name, set) -> printLogs(name, set, out));
                     chosen.forEach((name, master) -> out.println(name + " goes on with " + master));
                     out.println(obstacles.isEmpty() ? "No node waits." : "The cluster waits:");
                     obstacles.forEach(it -> out.println("  " + it));

@@ -6,7 +6,6 @@ import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.client.HostAndPort;
@@ -49,7 +48,7 @@ record NodeSurvey(
                 (name, set) ->
                         minCopies(admin, set.masterAddress())
                                 .ifPresent(it -> minCopies.put(name, it)));
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(admin);
         return new NodeSurvey(
                 ask(peers, it -> canVote(admin.controllers().metadata(it))),
                 ask(

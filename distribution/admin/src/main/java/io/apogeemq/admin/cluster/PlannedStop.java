@@ -3,6 +3,7 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import java.util.List;
@@ -19,21 +20,21 @@ import java.util.stream.Stream;
 record PlannedStop(String subject, List<String> nodes, List<String> silent) {
 
     /** Empty if the question is whether the cluster is whole. */
-    static Optional<PlannedStop> of(Invocation call, NodeStates states) {
+    static Optional<PlannedStop> of(Invocation call, NodeInventory inventory) {
         if (call.arguments().has("stop")) {
             String node = call.arguments().require("stop");
             return Optional.of(new PlannedStop(node, List.of(node), List.of()));
         }
         if (call.arguments().has("stopZone")) {
             call.nameServers(); // only they tell the zones
-            return Optional.of(ofZone(call.arguments().require("stopZone"), states));
+            return Optional.of(ofZone(call.arguments().require("stopZone"), inventory));
         }
         return Optional.empty();
     }
 
-    private static PlannedStop ofZone(String zone, NodeStates states) {
-        Zones zones = Zones.toldBy(states.nodes());
-        List<String> answering = states.nodes().stream().map(NodeState::name).toList();
+    private static PlannedStop ofZone(String zone, NodeInventory inventory) {
+        Zones zones = inventory.zones();
+        List<String> answering = inventory.states().stream().map(NodeState::name).toList();
         if (!zones.lackedBy(answering).isEmpty()) {
             throw new CommandFailed(
                     "no zone is known of %s; set nodeZone in node.conf there, and restart one node at a time with --stop"
@@ -41,13 +42,13 @@ record PlannedStop(String subject, List<String> nodes, List<String> silent) {
         }
         Map<String, List<String>> groups = zones.group(answering);
         List<String> nodes = groups.getOrDefault(zone, List.of());
-        if (nodes.isEmpty() && !answering.isEmpty() && states.absent().isEmpty()) {
+        if (nodes.isEmpty() && !answering.isEmpty() && inventory.absent().isEmpty()) {
             throw new UsageProblem(
                     "--stopZone: no node is in '%s'; the zones are %s"
                             .formatted(zone, String.join(", ", groups.keySet())));
         }
         String list = nodes.isEmpty() ? "" : " (" + String.join(", ", nodes) + ")";
-        return new PlannedStop("Zone " + zone + list, nodes, states.absent());
+        return new PlannedStop("Zone " + zone + list, nodes, inventory.absent());
     }
 
     List<String> obstaclesIn(NodeSurvey survey) {

@@ -7,9 +7,11 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.client.admin.NameServerAdmin;
+import io.apogeemq.common.error.MqException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -62,7 +64,7 @@ public final class WritePermission {
                                 change.apply(call.admin().nameServers(), address, broker)));
         if (Set.copyOf(topics.values()).equals(Set.of(0))
                 && !isDown
-                && topics.keySet().stream().noneMatch(it -> hasLost(call, it, broker))) {
+                && !wasLost(call, List.copyOf(topics.keySet()), broker)) {
             requireRegistered(call, broker);
         }
         topics.forEach(
@@ -88,17 +90,15 @@ public final class WritePermission {
     }
 
     /** Closing a broker that is gone tells the doctor that it was retired. */
-    private static boolean hasLost(Invocation call, String nameServer, String broker) {
-        var inspections = new Inspections(call.admin().connections(), Asked.TIMEOUT);
-        return Asked.of(nameServer, () -> inspections.goneAt(nameServer)).answer().stream()
-                .flatMap(it -> it.names().stream())
+    private static boolean wasLost(Invocation call, List<String> nameServers, String broker) {
+        return GoneSets.ask(call.fanout(), Asked.inspections(call.admin()), nameServers)
+                .names()
                 .anyMatch(it -> it.brokerName().equals(broker));
     }
 
     /** NameServers accept any name, so a mistyped one would look like a success. */
     private static void requireRegistered(Invocation call, String broker) {
-        if (call.admin().cluster().brokers().stream()
-                .noneMatch(it -> it.brokerName().equals(broker))) {
+        if (!isRegistered(call, broker)) {
             throw new CommandFailed(
                     "no broker is registered with the name '"
                             + broker
@@ -108,20 +108,17 @@ public final class WritePermission {
 
     /** Only a controller may know such a set. A set that runs is closed without further questions. */
     private static boolean isDown(Invocation call, String broker) {
-        return Asked.of(
-                        broker,
-                        () ->
-                                call.admin().cluster().brokers().stream()
-                                                .noneMatch(it -> it.brokerName().equals(broker))
-                                        && Census.take(call.admin(), call.fanout())
-                                                .missing()
-                                                .stream()
-                                                .anyMatch(
-                                                        it ->
-                                                                it.isGone()
-                                                                        && it.name()
-                                                                                .equals(broker)))
-                .answer()
-                .orElse(false);
+        try {
+            return !isRegistered(call, broker)
+                    && Census.take(call.admin(), call.fanout()).missing().stream()
+                            .anyMatch(it -> it.isGone() && it.name().equals(broker));
+        } catch (MqException e) {
+            return false;
+        }
+    }
+
+    private static boolean isRegistered(Invocation call, String broker) {
+        return call.admin().cluster().brokers().stream()
+                .anyMatch(it -> it.brokerName().equals(broker));
     }
 }

@@ -35,7 +35,7 @@ final class AccessSurvey {
         Map<About, Asked<?>> servers = new LinkedHashMap<>();
         brokers.forEach(it -> servers.put(it.about(), it.inspection()));
         topology.registry().answers().forEach(it -> servers.put(About.server(it.server()), it));
-        topology.gone().forEach(it -> servers.put(About.server(it.server()), it));
+        topology.gone().answers().forEach(it -> servers.put(About.server(it.server()), it));
         topology.controllers().stream()
                 .flatMap(it -> it.members().stream())
                 .forEach(it -> servers.put(About.server(it.server()), it));

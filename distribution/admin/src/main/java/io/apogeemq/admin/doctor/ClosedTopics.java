@@ -212,7 +212,7 @@ final class ClosedTopics implements Check {
         boolean isEverywhere =
                 closed.brokerNames().size() > 1
                         && closed.brokerNames()
-                                .containsAll(cluster.topology().replicaSets(master.cluster()));
+                                .containsAll(cluster.topology().replicaSetsIn(master.cluster()));
         List<String> words = new ArrayList<>(List.of("updateTopic", "-t", topic.topic()));
         words.addAll(
                 isEverywhere ? List.of("-c", master.cluster()) : List.of("-b", master.address()));

@@ -75,7 +75,8 @@ public record ClusterHealth(
                 layout.isPresent()
                         ? new Attendance(
                                 topology.nodes().size(),
-                                (long) topology.nodes().size() + topology.silentNodes().size())
+                                (long) topology.nodes().size()
+                                        + topology.inventory().silent().size())
                         : Attendance.of(cluster.registry().answers()),
                 Attendance.of(
                         cluster.controllers().stream()

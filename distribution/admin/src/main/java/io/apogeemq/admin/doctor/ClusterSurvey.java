@@ -3,6 +3,7 @@ package io.apogeemq.admin.doctor;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.lag.RouteGaps;
 import io.apogeemq.client.admin.AdminClient;
@@ -10,18 +11,13 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
-import io.apogeemq.node.ClusterPlan;
-import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
-import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -108,28 +105,17 @@ public final class ClusterSurvey {
         if (last != null && last.isFresh(clock.nanoTime())) {
             return last.layout();
         }
-        List<NodeState> nodes = new ArrayList<>();
-        Asked.of(nameServers(), inspections::anyNode).answer().ifPresent(nodes::add);
+        NodeInventory nodes =
+                NodeInventory.NONE.with(List.of(Asked.of(nameServers(), inspections::anyNode)));
         // Only one node knows the progress, and each knows only its own zone.
-        if (Plan.newestOf(nodes).filter(it -> !it.isDone()).isPresent()
-                || nodes.stream().anyMatch(it -> !it.zone().isEmpty())) {
-            otherNodes(List.of(), nodes).forEach(it -> it.answer().ifPresent(nodes::add));
+        if (nodes.plan().filter(it -> !it.isDone()).isPresent() || !nodes.zones().isEmpty()) {
+            nodes = nodes.withAbsent(List.of(), inspections, fanout);
         }
         Optional<NodeLayout> found =
                 NodeLayout.of(nodes, listed)
                         .or(() -> Optional.ofNullable(layout).flatMap(Looked::layout));
         layout = new Looked(found, clock.nanoTime());
         return found;
-    }
-
-    /** Asks the client's NameServers once, and the other nodes that those name. It needs no user. */
-    public List<NodeState> nodes() {
-        List<String> given = client.nameServers().addresses();
-        var answers = fanout.each(given, it -> Asked.of(it, () -> inspections.nodeAt(it)));
-        List<NodeState> nodes = new ArrayList<>();
-        answers.forEach(it -> it.answer().ifPresent(nodes::add));
-        otherNodes(answers, nodes).forEach(it -> it.answer().ifPresent(nodes::add));
-        return nodes;
     }
 
     /** Takes one or two requests to each broker, in parallel. */
@@ -271,16 +257,10 @@ public final class ClusterSurvey {
 
     private Topology topology(Registry listed, List<Asked<Set<String>>> topics) {
         List<Asked<GoneBrokers>> gone = fanout.each(listed.reachable(), this::gone);
-        List<NodeState> nodes = new ArrayList<>();
-        fanout.each(gone, it -> it.thenIfAnswered(() -> inspections.nodeAt(it.server())))
-                .forEach(it -> it.answer().ifPresent(nodes::add));
-        Map<String, String> silentNodes = new HashMap<>();
-        for (Asked<NodeState> other : otherNodes(listed.answers(), nodes)) {
-            other.answer().ifPresent(nodes::add);
-            if (other.isSilent()) {
-                silentNodes.put(NodeLayout.hostOf(other.server()), other.problem());
-            }
-        }
+        var told =
+                fanout.each(gone, it -> it.thenIfAnswered(() -> inspections.nodeAt(it.server())));
+        NodeInventory nodes =
+                NodeInventory.NONE.with(told).withAbsent(listed.answers(), inspections, fanout);
         Optional<NodeLayout> found = NodeLayout.of(nodes, listed.brokers());
         found.ifPresent(it -> layout = new Looked(found, clock.nanoTime()));
         // An old context or a console may still list nodes that were removed.
@@ -288,37 +268,19 @@ public final class ClusterSurvey {
                 found.filter(it -> !listed.reachable().stream().allMatch(it::isRemoved))
                         .<Predicate<String>>map(it -> it::isRemoved)
                         .orElse(any -> false);
-        silentNodes.keySet().removeIf(it -> isRemoved.test(ClusterPlan.nameServerOf(it)));
         var registry = new Registry(without(isRemoved, listed.answers()));
         List<Asked<Map<String, String>>> settings = fanout.each(registry.brokers(), this::settings);
         return new Topology(
                 registry,
                 without(isRemoved, topics),
-                without(isRemoved, gone),
-                List.copyOf(nodes),
-                silentNodes,
+                new GoneSets(without(isRemoved, gone)),
+                nodes,
                 settings,
                 controllers.gather(registry, settings, nodes));
     }
 
     private static <T> List<Asked<T>> without(Predicate<String> servers, List<Asked<T>> answers) {
         return answers.stream().filter(it -> !servers.test(it.server())).toList();
-    }
-
-    /** Asks the nodes that these name. The client may have been given only some of the NameServers. */
-    private <T> List<Asked<NodeState>> otherNodes(List<Asked<T>> earlier, List<NodeState> known) {
-        List<String> addresses =
-                NodeLayout.absentFrom(known).stream().map(ClusterPlan::nameServerOf).toList();
-        return fanout.each(
-                addresses,
-                address -> {
-                    Supplier<NodeState> question = () -> inspections.nodeAt(address);
-                    return earlier.stream()
-                            .filter(it -> it.server().equals(address))
-                            .findAny()
-                            .map(it -> it.thenIfAnswered(question))
-                            .orElseGet(() -> Asked.of(address, question));
-                });
     }
 
     private Asked<GoneBrokers> gone(String nameServer) {
@@ -335,29 +297,23 @@ public final class ClusterSurvey {
     private List<Asked<Set<String>>> topics(List<String> reachable) {
         return reachable.size() < 2
                 ? List.of()
-                : fanout.each(reachable, it -> Asked.of(it, () -> inspections.topicsAt(it)));
+                : Asked.each(fanout, reachable, inspections::topicsAt);
     }
 
     private static <T> boolean differ(List<Asked<T>> answers) {
-        return answers.stream().flatMap(it -> it.answer().stream()).distinct().count() > 1;
+        return Asked.answers(answers).distinct().count() > 1;
     }
 
     /** Where topics come and go all the time, each look finds some on their way. Keeps those disputed in both. */
     private static List<Asked<Set<String>>> withoutRecentChanges(
             List<Asked<Set<String>>> first, List<Asked<Set<String>>> second) {
         Set<String> disputed = new HashSet<>();
-        List<Set<String>> lists = first.stream().flatMap(it -> it.answer().stream()).toList();
+        List<Set<String>> lists = Asked.answers(first).toList();
         lists.forEach(disputed::addAll);
         disputed.removeIf(topic -> lists.stream().allMatch(list -> list.contains(topic)));
-        return second.stream()
-                .map(
-                        asked ->
-                                asked.map(
-                                        all ->
-                                                all.stream()
-                                                        .filter(disputed::contains)
-                                                        .collect(Collectors.toUnmodifiableSet())))
-                .toList();
+        UnaryOperator<Set<String>> disputedOf =
+                all -> all.stream().filter(disputed::contains).collect(Collectors.toSet());
+        return second.stream().map(it -> it.map(disputedOf)).toList();
     }
 
     /** The master does, or else the first slave. */
@@ -414,18 +370,13 @@ public final class ClusterSurvey {
     }
 
     private VitalFacts vitals(List<AccessFacts> servers) {
-        var answers =
-                fanout.each(
-                                servers,
-                                it ->
-                                        it.state()
-                                                .thenIfAnswered(
-                                                        () ->
-                                                                inspections.vitals(
-                                                                        it.about().address())))
-                        .iterator();
+        var answers = fanout.each(servers, this::vitalsOf).iterator();
         Map<About, Asked<Vitals.Report>> reports = new LinkedHashMap<>();
         servers.forEach(it -> reports.put(it.about(), answers.next()));
         return new VitalFacts(reports);
+    }
+
+    private Asked<Vitals.Report> vitalsOf(AccessFacts server) {
+        return server.state().thenIfAnswered(() -> inspections.vitals(server.about().address()));
     }
 }

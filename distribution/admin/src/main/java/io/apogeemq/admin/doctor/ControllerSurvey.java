@@ -6,17 +6,15 @@ import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.node.Plan;
+import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
-import io.apogeemq.remoting.protocol.inspect.NodeState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -47,13 +45,11 @@ final class ControllerSurvey {
     }
 
     List<Quorum> gather(
-            Registry registry, List<Asked<Map<String, String>>> settings, List<NodeState> nodes) {
+            Registry registry, List<Asked<Map<String, String>>> settings, NodeInventory nodes) {
         List<SortedSet<String>> named = controllersIn(settings);
-        Optional<Plan> plan = Plan.newestOf(nodes).filter(Plan::isRecorded);
-        if (plan.isPresent()) { // a broker may still name those that have left
-            named = List.of(new TreeSet<>(words(plan.get().now().controllers())));
-        } else if (named.isEmpty() && !nodes.isEmpty()) {
-            named.add(new TreeSet<>(words(nodes.get(0).controllers())));
+        // A broker may still name those that a recorded plan has dropped.
+        if (nodes.recorded().isPresent() || (named.isEmpty() && !nodes.states().isEmpty())) {
+            named = List.of(new TreeSet<>(ClusterPlan.split(nodes.controllers())));
         }
         if (!named.isEmpty() || settings.stream().anyMatch(it -> it.answer().isPresent())) {
             lastNamed = named;
@@ -86,8 +82,7 @@ final class ControllerSurvey {
     }
 
     static List<String> peers(List<Asked<ControllerMetadataResponseHeader>> members) {
-        return members.stream()
-                .flatMap(it -> it.answer().stream())
+        return Asked.answers(members)
                 .flatMap(it -> it.peerAddresses().stream())
                 .distinct()
                 .toList();
@@ -98,11 +93,8 @@ final class ControllerSurvey {
         List<SortedSet<String>> groups = new ArrayList<>();
         for (Asked<Map<String, String>> broker : brokers) {
             Map<String, String> settings = broker.answer().orElse(Map.of());
-            SortedSet<String> named =
-                    new TreeSet<>(
-                            words(
-                                    settings.getOrDefault(
-                                            ReplicationKeys.CONTROLLER_ADDR.name(), "")));
+            String addresses = settings.getOrDefault(ReplicationKeys.CONTROLLER_ADDR.name(), "");
+            SortedSet<String> named = new TreeSet<>(ClusterPlan.split(addresses));
             if (Boolean.parseBoolean(settings.get(ReplicationKeys.ENABLE_CONTROLLER_MODE.name()))
                     && !named.isEmpty()) {
                 var overlapping =
@@ -131,10 +123,6 @@ final class ControllerSurvey {
     }
 
     private List<Asked<ControllerMetadataResponseHeader>> ask(List<String> controllers) {
-        return fanout.each(controllers, it -> Asked.of(it, () -> admin.controllers().metadata(it)));
-    }
-
-    private static List<String> words(String list) {
-        return Stream.of(list.split("[;,\\s]+")).filter(it -> !it.isEmpty()).toList();
+        return Asked.each(fanout, controllers, admin.controllers()::metadata);
     }
 }

@@ -29,7 +29,7 @@ final class DownNodes {
     private DownNodes(ClusterFacts cluster, NodeLayout layout) {
         this.cluster = cluster;
         this.layout = layout;
-        this.problems = new TreeMap<>(cluster.topology().silentNodes());
+        this.problems = new TreeMap<>(cluster.topology().inventory().silent());
         Set<String> answering = cluster.answeringHosts();
         problems.keySet().removeAll(answering);
         if (Collections.disjoint(answering, layout.now().nodes())) {

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** Broker names without any member. Routes leave them out, so no other check sees them. */
 final class GoneReplicaSets implements Check {
@@ -21,8 +20,9 @@ final class GoneReplicaSets implements Check {
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        if (cluster.topology().gone().stream().allMatch(it -> it.answer().isEmpty())) {
-            unanswered(cluster.topology().gone(), findings);
+        List<Asked<GoneBrokers>> answers = cluster.topology().gone().answers();
+        if (answers.stream().allMatch(it -> it.answer().isEmpty())) {
+            unanswered(answers, findings);
         }
         Map<String, GoneBrokers.Name> gone = cluster.topology().lost();
         Set<String> waiting = cluster.topology().waiting().keySet();
@@ -31,13 +31,12 @@ final class GoneReplicaSets implements Check {
                 .filter(it -> !it.wasClosed() || it.goneMillis() < NOTED_MILLIS)
                 .forEach(it -> findings.add(finding(it)));
         for (Quorum controllers : cluster.controllers()) {
-            Asked<SyncStateData> asked = controllers.elections();
-            var groups = asked.answer().map(SyncStateData::replicasInfoTable).orElse(Map.of());
-            for (String name : new TreeMap<>(groups).keySet()) {
+            var groups = controllers.sets();
+            for (String name : groups.keySet()) {
                 if (!cluster.isRegistered(name)
                         && !gone.containsKey(name)
                         && !waiting.contains(name)) {
-                    forgotten(name, groups.get(name), asked.server(), findings);
+                    forgotten(name, groups.get(name), controllers.elections().server(), findings);
                 }
             }
         }

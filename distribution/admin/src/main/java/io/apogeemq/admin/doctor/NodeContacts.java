@@ -37,9 +37,7 @@ record NodeContacts(
         List<String> nameServers =
                 topology.nodes().stream().map(it -> ClusterPlan.nameServerOf(it.name())).toList();
         Map<String, List<BrokerNode>> lists = new HashMap<>();
-        for (var asked :
-                fanout.each(
-                        nameServers, it -> Asked.of(it, () -> inspections.brokersHeardAt(it)))) {
+        for (var asked : Asked.each(fanout, nameServers, inspections::brokersHeardAt)) {
             asked.answer().ifPresent(it -> lists.put(NodeLayout.hostOf(asked.server()), it));
         }
 
@@ -62,7 +60,7 @@ record NodeContacts(
                                         !brokers.containsKey(it)
                                                 && !timedOut.contains(NodeLayout.hostOf(it)))
                         .toList();
-        fanout.each(unlisted, it -> Asked.of(it, () -> inspections.vitals(it)))
+        Asked.each(fanout, unlisted, inspections::vitals)
                 .forEach(it -> brokers.put(it.server(), it));
         return new NodeContacts(lists, brokers);
     }

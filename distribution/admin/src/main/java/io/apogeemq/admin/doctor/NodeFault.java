@@ -70,7 +70,7 @@ record NodeFault(Cause cause, String node, List<String> peers) {
         } else if (contacts.timesOut(node) && (isUnheard || othersAnswer(node, cluster))) {
             cause = Cause.UNRESPONSIVE;
         } else if (isUnheard
-                && cluster.topology().silentNodes().containsKey(node)
+                && cluster.topology().inventory().silent().containsKey(node)
                 && contacts.hasRun(node, START_TIME)) {
             cause = Cause.CUT_OFF; // its NameServer sends all clients away
         } else {

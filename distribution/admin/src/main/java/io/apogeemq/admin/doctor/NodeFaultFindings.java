@@ -42,7 +42,8 @@ final class NodeFaultFindings {
         if (findings.count(Kind.GATEWAY_GONE) <= faults.size()) {
             findings.remove(it -> it.kind() == Kind.GATEWAY_GONE && it.variant().isEmpty());
         }
-        if (findings.count(Kind.NAMESERVER_UNREACHABLE) <= cluster.topology().silentNodes().size()
+        if (findings.count(Kind.NAMESERVER_UNREACHABLE)
+                        <= cluster.topology().inventory().silent().size()
                 && cluster.registry().answers().stream().noneMatch(it -> isSick(it.server()))) {
             findings.remove(
                     it ->

@@ -8,7 +8,6 @@ import io.apogeemq.node.Replacements;
 import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,13 +21,13 @@ import java.util.Set;
 public record NodeLayout(
         Plan plan, List<ReplicaSet> sets, Optional<PlanProgress> progress, ZoneSafety zoneSafety) {
     /** Empty unless a node has answered. */
-    public static Optional<NodeLayout> of(List<NodeState> nodes, List<BrokerNode> brokers) {
+    public static Optional<NodeLayout> of(NodeInventory inventory, List<BrokerNode> brokers) {
+        List<NodeState> nodes = inventory.states();
         if (nodes.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Plan> recorded = Plan.newestOf(nodes).filter(Plan::isRecorded);
-        if (recorded.isPresent()) {
-            Plan plan = recorded.get();
+        if (inventory.recorded().isPresent()) {
+            Plan plan = inventory.recorded().get();
             return Optional.of(
                     new NodeLayout(
                             plan,
@@ -40,12 +39,11 @@ public record NodeLayout(
                             ZoneSafety.of(plan, plan.now().sets(), nodes)));
         }
         // The nodes may differ in replicaSets.
-        List<String> names = nodes.get(0).nodes();
+        List<String> names = inventory.names();
         String prefix =
-                Plan.newestOf(nodes).map(it -> it.now().prefix()).orElse(ClusterPlan.USUAL_PREFIX);
+                inventory.plan().map(it -> it.now().prefix()).orElse(ClusterPlan.USUAL_PREFIX);
         var written = new ClusterPlan(names, names.size(), prefix);
-        Set<String> known = new HashSet<>();
-        nodes.forEach(it -> known.addAll(it.logEnds().keySet()));
+        Set<String> known = inventory.replicaSets();
         brokers.forEach(it -> known.add(it.brokerName()));
         Plan plan = Plan.unrecorded(written, Replacements.NONE);
         List<ReplicaSet> sets =
@@ -56,14 +54,6 @@ public record NodeLayout(
 
     public ClusterPlan now() {
         return plan.now();
-    }
-
-    /** The nodes that answer none of these states. */
-    public static List<String> absentFrom(List<NodeState> nodes) {
-        return of(nodes, List.of()).stream()
-                .flatMap(it -> it.now().nodes().stream())
-                .filter(name -> nodes.stream().noneMatch(it -> it.name().equals(name)))
-                .toList();
     }
 
     /** The nodes on which a set counts, without those that are still getting their copy. */

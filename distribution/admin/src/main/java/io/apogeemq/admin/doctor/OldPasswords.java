@@ -102,7 +102,9 @@ public final class OldPasswords implements Check {
         for (BrokerNode broker : brokers) {
             Asked<Map<String, String>> own = settings.next();
             add(servers, About.broker(broker.brokerName(), broker.address()), broker, own);
-            topology.gone().forEach(it -> add(servers, About.server(it.server()), broker, it));
+            topology.gone()
+                    .answers()
+                    .forEach(it -> add(servers, About.server(it.server()), broker, it));
             topology.registry()
                     .answers()
                     .forEach(it -> add(servers, About.server(it.server()), broker, it));

@@ -30,6 +30,12 @@ public record Quorum(
                         .toList());
     }
 
+    /** By name; none unless the leader has told them. */
+    public SortedMap<String, SyncStateData.Group> sets() {
+        return new TreeMap<>(
+                elections.answer().map(SyncStateData::replicasInfoTable).orElse(Map.of()));
+    }
+
     /** The replica sets on nodes that wait for more than a moment, by name. */
     SortedMap<String, Undecided> undecided() {
         SortedMap<String, Undecided> sets =

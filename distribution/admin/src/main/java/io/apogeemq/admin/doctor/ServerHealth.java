@@ -6,7 +6,6 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -87,9 +86,7 @@ public record ServerHealth(
         topology.lost().values().stream()
                 .filter(it -> !it.wasClosed())
                 .forEach(it -> others.add(absent(it.address(), State.DOWN, it.brokerName())));
-        cluster.elections()
-                .flatMap(it -> it.replicasInfoTable().values().stream())
-                .flatMap(SyncStateData.Group::members)
+        topology.replicas()
                 .filter(it -> !it.alive())
                 .forEach(it -> others.add(absent(it.brokerAddress(), State.DOWN, it.brokerName())));
         others.forEach(it -> all.putIfAbsent(it.name, it));

@@ -1,8 +1,10 @@
 package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,22 +24,27 @@ import java.util.stream.Stream;
  *
  * @param topics of each NameServer, if several answer
  * @param gone of each NameServer that answers
- * @param nodes those whose NameServers answer
- * @param silentNodes why the NameServers of the other nodes don't answer, by the node's name
  * @param settings of each broker of the registry, in its order
  */
 public record Topology(
         Registry registry,
         List<Asked<Set<String>>> topics,
-        List<Asked<GoneBrokers>> gone,
-        List<NodeState> nodes,
-        Map<String, String> silentNodes,
+        GoneSets gone,
+        NodeInventory inventory,
         List<Asked<Map<String, String>>> settings,
         List<Quorum> controllers) {
 
+    /** In place of the cluster of a replica set, if no server tells it. */
+    public static final String ANY_CLUSTER = "";
+
+    /** Those whose NameServers answer. */
+    public List<NodeState> nodes() {
+        return inventory.states();
+    }
+
     /** Empty unless these are the servers of nodes. */
     public Optional<NodeLayout> layout() {
-        return NodeLayout.of(nodes, registry.brokers());
+        return NodeLayout.of(inventory, registry.brokers());
     }
 
     /** Whether all brokers tell this user only about its own topics and groups. */
@@ -61,31 +69,54 @@ public record Topology(
     /** The replica sets that have lost their last member, by name. */
     public SortedMap<String, GoneBrokers.Name> lost() {
         SortedMap<String, GoneBrokers.Name> lost = new TreeMap<>();
-        told().flatMap(it -> it.names().stream())
+        gone.names()
                 .sorted(Comparator.comparingLong(GoneBrokers.Name::goneMillis))
                 .forEach(it -> lost.putIfAbsent(it.brokerName(), it));
         registry.brokers().forEach(it -> lost.remove(it.brokerName()));
         return lost;
     }
 
-    /** The replica sets that a NameServer or controller knows, also those that are down, except those known to be in another cluster. */
-    public Set<String> replicaSets(String cluster) {
-        Map<String, String> clusters = new TreeMap<>();
-        controllers.stream()
-                .flatMap(it -> it.elections().answer().stream())
-                .flatMap(it -> it.replicasInfoTable().keySet().stream())
-                .forEach(name -> clusters.put(name, cluster));
-        waiting().keySet().forEach(name -> clusters.put(name, cluster));
-        lost().forEach((name, gone) -> clusters.put(name, gone.cluster()));
+    /**
+     * The cluster of each replica set that any NameServer, controller or node knows, also of those that are down, by name.
+     *
+     * @param clusterOf a set that controllers know and no NameServer lists; empty if it is none of ours
+     */
+    public SortedMap<String, String> replicaSets(
+            Function<SyncStateData.Group, Optional<String>> clusterOf) {
+        SortedMap<String, String> clusters = new TreeMap<>();
+        Set<String> named = inventory.replicaSets();
+        layout().ifPresent(all -> all.sets().forEach(it -> named.add(it.brokerName())));
+        named.addAll(waiting().keySet());
+        named.forEach(it -> clusters.put(it, ANY_CLUSTER));
+        for (Quorum quorum : controllers) {
+            var unlisted = quorum.sets();
+            unlisted.keySet().removeIf(registry::lists);
+            unlisted.forEach(
+                    (name, set) -> clusterOf.apply(set).ifPresent(it -> clusters.put(name, it)));
+        }
+        lost().forEach((name, it) -> clusters.put(name, it.cluster()));
         registry.brokers().forEach(it -> clusters.put(it.brokerName(), it.cluster()));
-        clusters.values().removeIf(it -> !it.equals(cluster));
-        return Set.copyOf(clusters.keySet());
+        return clusters;
+    }
+
+    /** The names of those, except the ones known to be in another cluster. */
+    Set<String> replicaSetsIn(String cluster) {
+        SortedMap<String, String> all = replicaSets(any -> Optional.of(ANY_CLUSTER));
+        all.values().retainAll(List.of(cluster, ANY_CLUSTER));
+        return all.keySet();
+    }
+
+    /** The brokers that the controllers know, also those that are down. */
+    public Stream<SyncStateData.Replica> replicas() {
+        return controllers.stream()
+                .flatMap(it -> it.sets().values().stream())
+                .flatMap(SyncStateData.Group::members);
     }
 
     /** The brokers that wait for a role, by the name of a replica set that has no registered member. */
     SortedMap<String, List<WaitingBroker>> waiting() {
         SortedMap<String, List<WaitingBroker>> waiting =
-                told().flatMap(it -> it.waiting().stream())
+                waitingBrokers()
                         .collect(
                                 Collectors.groupingBy(
                                         WaitingBroker::brokerName,
@@ -98,7 +129,7 @@ public record Topology(
     /** The brokers that wait for a role while other members of their replica set serve. */
     List<WaitingBroker> leftOut() {
         Map<String, WaitingBroker> byAddress = new TreeMap<>();
-        told().flatMap(it -> it.waiting().stream()).forEach(it -> byAddress.put(it.address(), it));
+        waitingBrokers().forEach(it -> byAddress.put(it.address(), it));
         registry.brokers().forEach(it -> byAddress.remove(it.address()));
         Set<String> unserved = waiting().keySet();
         return byAddress.values().stream()
@@ -106,7 +137,7 @@ public record Topology(
                 .toList();
     }
 
-    private Stream<GoneBrokers> told() {
-        return gone.stream().flatMap(it -> it.answer().stream());
+    private Stream<WaitingBroker> waitingBrokers() {
+        return Asked.answers(gone.answers()).flatMap(it -> it.waiting().stream());
     }
 }

@@ -1,12 +1,12 @@
 package io.apogeemq.admin.explain;
 
-import io.apogeemq.admin.census.GoneSets;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.finding.Severity;
@@ -53,6 +53,7 @@ public final class ConsumerExplainer {
                     new RetryLimits());
 
     private final ClientConnections connections;
+    private final Inspections inspections;
     private final Fanout fanout;
     private final Duration patience;
 
@@ -69,6 +70,7 @@ public final class ConsumerExplainer {
     /** Shares the threads of its caller. */
     public ConsumerExplainer(AdminClient admin, Fanout fanout, Duration patience) {
         this.connections = admin.connections();
+        this.inspections = Asked.inspections(admin);
         this.fanout = fanout;
         this.patience = patience;
     }
@@ -91,10 +93,7 @@ public final class ConsumerExplainer {
     private Diagnosis diagnose(String group, GroupSurvey survey, int maxMessages) {
         Findings findings = new Findings();
         Registry registry =
-                Registry.ask(
-                        fanout,
-                        new Inspections(connections, Asked.TIMEOUT),
-                        connections.nameServers().addressList());
+                Registry.ask(fanout, inspections, connections.nameServers().addressList());
         if (registry.reachable().isEmpty()) {
             registry.reportUnreachable(findings);
         } else if (registry.brokers().isEmpty()) {
@@ -107,12 +106,8 @@ public final class ConsumerExplainer {
             GroupFacts facts = survey.gather(registry, maxMessages);
             CHECKS.forEach(check -> check.run(facts, findings));
             List<String> gone =
-                    GoneSets.ask(
-                            connections,
-                            fanout,
-                            registry.reachable(),
-                            registry.brokers(),
-                            facts::isInCluster);
+                    GoneSets.ask(fanout, inspections, registry.reachable())
+                            .down(registry.brokers(), facts::isInCluster);
             findings.markPartial(
                     facts.setsWithout(BrokerView::lag, gone),
                     Set.of(Kind.NO_MEMBER, Kind.PAUSED, Kind.TOO_SLOW));
@@ -129,7 +124,6 @@ public final class ConsumerExplainer {
 
     private boolean isOfNodes(Registry registry) {
         String nameServer = registry.reachable().get(0);
-        var inspections = new Inspections(connections, Asked.TIMEOUT);
         return Asked.of(nameServer, () -> inspections.nodeAt(nameServer)).answer().isPresent();
     }
 }

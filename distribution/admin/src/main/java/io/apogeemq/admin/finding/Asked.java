@@ -1,6 +1,8 @@
 package io.apogeemq.admin.finding;
 
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
@@ -10,6 +12,7 @@ import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.transport.RemotingException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +49,22 @@ public final class Asked<T> {
     public static <S, T> List<Asked<T>> each(
             Fanout fanout, List<S> servers, Function<S, String> name, Function<S, T> question) {
         return fanout.each(servers, it -> of(name.apply(it), () -> question.apply(it)));
+    }
+
+    /** The same for servers that are named by their addresses. */
+    public static <T> List<Asked<T>> each(
+            Fanout fanout, List<String> addresses, Function<String, T> question) {
+        return each(fanout, addresses, it -> it, question);
+    }
+
+    /** The values of those that have answered. */
+    public static <T> Stream<T> answers(Collection<Asked<T>> all) {
+        return all.stream().flatMap(it -> it.answer().stream());
+    }
+
+    /** Questions over the connections of a client, with the {@link #TIMEOUT}. */
+    public static Inspections inspections(AdminClient admin) {
+        return new Inspections(admin.connections(), TIMEOUT);
     }
 
     /** Asks the same server something else, unless it was silent: that costs only one timeout. */

@@ -19,8 +19,7 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
     }
 
     public static Registry ask(Fanout fanout, Inspections inspections, List<String> nameServers) {
-        return new Registry(
-                fanout.each(nameServers, it -> Asked.of(it, () -> inspections.brokersAt(it))));
+        return new Registry(Asked.each(fanout, nameServers, inspections::brokersAt));
     }
 
     /** The NameServers that answered; the one that knows most brokers is first. */
@@ -42,6 +41,10 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
                                 .thenComparing(BrokerNode::brokerId))
                 .filter(broker -> addresses.add(broker.address()))
                 .toList();
+    }
+
+    public boolean lists(String brokerName) {
+        return brokers().stream().anyMatch(it -> it.brokerName().equals(brokerName));
     }
 
     /** Adds a finding for each NameServer that did not answer. */

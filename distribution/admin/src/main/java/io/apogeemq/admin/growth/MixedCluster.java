@@ -5,10 +5,10 @@ import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.doctor.ClusterSurvey;
+import io.apogeemq.admin.doctor.NodeLayout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,25 +63,22 @@ public record MixedCluster(
     public static MixedCluster of(Invocation call) {
         AdminClient admin = call.admin();
         List<BrokerNode> brokers = admin.cluster().brokers();
+        Optional<NodeLayout> layout = new ClusterSurvey(admin, call.fanout()).layout(brokers);
+        if (layout.isEmpty()) {
+            throw new CommandFailed(
+                    "the NameServers are not those of nodes; add --context with the administrator's folder from initCluster");
+        }
         List<String> sets =
-                new ClusterSurvey(admin, call.fanout())
-                                .layout(brokers)
-                                .orElseThrow(
-                                        () ->
-                                                new CommandFailed(
-                                                        "the NameServers are not those of nodes; add --context with the administrator's folder from initCluster"))
-                                .sets()
-                                .stream()
-                                .map(ClusterPlan.ReplicaSet::brokerName)
-                                .sorted()
-                                .toList();
+                layout.get().sets().stream()
+                        .map(ClusterPlan.ReplicaSet::brokerName)
+                        .sorted()
+                        .toList();
         List<String> named = call.context().map(Context::oldBrokers).orElse(List.of());
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
         var registries =
-                call.fanout()
-                        .each(
-                                admin.nameServers().addresses(),
-                                it -> Asked.of(it, () -> inspections.brokersAt(it)));
+                Asked.each(
+                        call.fanout(),
+                        admin.nameServers().addresses(),
+                        Asked.inspections(admin)::brokersAt);
         List<String> problems = new ArrayList<>();
         List<BrokerNode> others =
                 brokers.stream().filter(it -> !sets.contains(it.brokerName())).toList();

@@ -2,9 +2,10 @@ package io.apogeemq.admin.pipe;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.census.GoneSets;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.concurrent.Deadline;
@@ -98,13 +99,8 @@ final class TopicTail {
                                 + "' are closed, and are left out");
             }
         }
-        for (String set :
-                GoneSets.ask(
-                        admin.connections(),
-                        call.fanout(),
-                        admin.nameServers().addresses(),
-                        call.admin().cluster().brokers(),
-                        any -> true)) {
+        List<BrokerNode> registered = call.admin().cluster().brokers();
+        for (String set : GoneSets.ask(admin, call.fanout()).down(registered, any -> true)) {
             call.warn("warning: messages may be missing: replica set '" + set + "' is down");
             if (!selection.follows()) {
                 call.exitWith(1); // or a piped copy would look complete

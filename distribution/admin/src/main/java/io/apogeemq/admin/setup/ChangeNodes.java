@@ -6,6 +6,7 @@ import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.PlanOptions;
 import io.apogeemq.admin.growth.PlanOptions.Mode;
@@ -35,7 +36,7 @@ public final class ChangeNodes {
     private final Mode mode;
     private final NamedNodes named;
     private final List<String> names;
-    private final RunningNodes nodes;
+    private final NodeInventory nodes;
     private final PlanEditor editor;
 
     private ChangeNodes(Invocation call, NamedNodes named) {
@@ -44,7 +45,7 @@ public final class ChangeNodes {
         this.mode = PlanOptions.read(call.arguments()).mode();
         this.named = named;
         this.names = named.names();
-        this.nodes = new RunningNodes(call.admin(), call.fanout());
+        this.nodes = NodeInventory.askThoroughly(call.admin(), call.fanout());
         this.editor = new PlanEditor(call.admin(), call.fanout(), nodes);
     }
 

@@ -4,13 +4,13 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.NodeFiles;
 import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.Plan;
-import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.tls.CertifiedKey;
@@ -47,14 +47,16 @@ final class FollowedSite implements ClusterOrigin {
         this.call = call;
         this.context = call.context().orElseThrow();
         this.authority = Authority.of(context.folder(), call.arguments());
-        Plan plan = runningPlan();
+        var nodes = NodeInventory.askThoroughly(call.admin(), call.fanout());
+        if (nodes.plan().isEmpty()) {
+            throw new CommandFailed(
+                    "the active site must run, and accept the user and password of '%s': %s"
+                            .formatted(context.file(), nodes.problem()));
+        }
+        Plan plan = nodes.plan().get();
         requireFit(plan, standbyNodes);
         this.goal = plan.goal();
-        Map<String, Group> sets =
-                call.admin()
-                        .controllers()
-                        .groups(plan.now().controllers(), List.of(SyncStateData.ALL_NAMES))
-                        .replicasInfoTable();
+        Map<String, Group> sets = nodes.elections(call.admin()).replicasInfoTable();
         this.name =
                 Survivors.mastersOf(sets).stream().map(this::requireActive).toList().get(0).site();
         this.brokers = new Survivors(call, sets);
@@ -77,17 +79,6 @@ final class FollowedSite implements ClusterOrigin {
         } catch (RuntimeException e) {
             there.close();
             throw e;
-        }
-    }
-
-    private Plan runningPlan() {
-        var nodes = new RunningNodes(call.admin(), call.fanout());
-        try {
-            return nodes.requirePlan();
-        } catch (CommandFailed e) {
-            throw new CommandFailed(
-                    "the active site must run, and accept the user and password of '%s': %s"
-                            .formatted(context.file(), e.getMessage()));
         }
     }
 

@@ -17,21 +17,9 @@ import java.util.List;
 record NodeTrust(List<X509Certificate> authorities) {
     /** @param known the administrator's; they count if no node tells */
     static NodeTrust of(Invocation call, List<String> nameServers, List<X509Certificate> known) {
+        var asked = Asked.each(new Fanout(), nameServers, call.admin().nameServers()::authorities);
         List<X509Certificate> told =
-                new Fanout()
-                                .each(
-                                        nameServers,
-                                        it ->
-                                                Asked.of(
-                                                        it,
-                                                        () ->
-                                                                call.admin()
-                                                                        .nameServers()
-                                                                        .authorities(it)))
-                                .stream()
-                                .flatMap(it -> it.answer().stream())
-                                .flatMap(it -> Pem.certificatesIn(it).stream())
-                                .toList();
+                Asked.answers(asked).flatMap(it -> Pem.certificatesIn(it).stream()).toList();
         List<X509Certificate> latest =
                 OwnCertificate.extended(OwnCertificate.extended(told, told), known);
         return new NodeTrust(told.isEmpty() ? known : latest.stream().distinct().toList());

@@ -4,13 +4,13 @@ import static java.util.Collections.disjoint;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.node.ClusterPlan;
@@ -22,7 +22,6 @@ import io.apogeemq.node.Planner;
 import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import java.time.Duration;
@@ -61,19 +60,19 @@ public final class PlanEditor {
 
     private final AdminClient admin;
     private final Fanout fanout;
-    private final RunningNodes nodes;
+    private final NodeInventory nodes;
     private final Plan present;
 
     /** Asks the cluster. */
     public PlanEditor(AdminClient admin, Fanout fanout) {
-        this(admin, fanout, new RunningNodes(admin, fanout));
+        this(admin, fanout, NodeInventory.askThoroughly(admin, fanout));
     }
 
-    PlanEditor(AdminClient admin, Fanout fanout, RunningNodes nodes) {
+    PlanEditor(AdminClient admin, Fanout fanout, NodeInventory nodes) {
         this.admin = admin;
         this.fanout = fanout;
         this.nodes = nodes;
-        this.present = nodes.requirePlan();
+        this.present = nodes.plan().orElseThrow(() -> new CommandFailed(nodes.problem()));
     }
 
     public Plan present() {
@@ -164,7 +163,7 @@ public final class PlanEditor {
         Map<String, Group> sets = sets();
         for (ReplicaSet set : present.now().sets()) {
             Group known = sets.get(set.brokerName());
-            if (known == null || !Survivors.hasMaster(known)) {
+            if (known == null || !known.hasMaster()) {
                 throw refusal(
                         "%s has no master, so its messages can't be copied; start %s, and see 'mqadmin doctor'"
                                 .formatted(set.brokerName(), String.join(", ", set.nodes())));
@@ -199,7 +198,7 @@ public final class PlanEditor {
     }
 
     static void requireSilent(AdminClient admin, String node, String advice) {
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(admin);
         if (!Asked.of(node, () -> inspections.nodeAt(ClusterPlan.nameServerOf(node))).isSilent()) {
             throw new CommandFailed("'" + node + "' is alive; " + advice);
         }
@@ -239,9 +238,7 @@ public final class PlanEditor {
 
     /** As the controllers know them, by name. */
     Map<String, Group> sets() {
-        return admin.controllers()
-                .groups(present.now().controllers(), List.of(SyncStateData.ALL_NAMES))
-                .replicasInfoTable();
+        return nodes.elections(admin).replicasInfoTable();
     }
 
     private String leader() {
@@ -259,8 +256,8 @@ public final class PlanEditor {
         if (next.equals(present)) {
             return;
         }
-        PlanClient client = RunningNodes.clientOf(admin);
         Clock clock = admin.connections().clock();
+        var client = new PlanClient(admin.connections()::call, clock);
         long deadline = clock.nanoTime() + PATIENCE.toNanos();
         for (boolean isFirst = true; ; isFirst = false) {
             try {
@@ -287,7 +284,7 @@ public final class PlanEditor {
 
     /** The nodes may have taken steps since, but those keep the goal. */
     private boolean isRecorded(Plan next) {
-        Plan found = new RunningNodes(admin, fanout).plan().orElse(present);
+        Plan found = NodeInventory.askThoroughly(admin, fanout).plan().orElse(present);
         if (found.version() <= present.version()) {
             return false;
         }

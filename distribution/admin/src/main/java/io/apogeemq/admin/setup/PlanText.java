@@ -3,6 +3,7 @@ package io.apogeemq.admin.setup;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.doctor.ChangingNodes;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.doctor.NodeLayout;
 import io.apogeemq.admin.doctor.ZoneSafety;
 import io.apogeemq.common.config.ByteSize;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What addNode, removeNode and spreadZones print of a plan. Threads: confined to the main thread. */
-record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan) {
+record PlanText(Invocation call, Context context, NodeInventory nodes, Plan plan) {
 
     void printStatus() {
         Optional<PlanProgress> progress =

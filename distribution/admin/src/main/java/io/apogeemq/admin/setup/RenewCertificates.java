@@ -6,6 +6,7 @@ import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.client.admin.ServerUnreachableException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.node.ClusterPlan;
@@ -82,10 +83,7 @@ public final class RenewCertificates {
         List<Renewal> all = new ArrayList<>();
         // Another administrator may have added a node.
         Optional<ClusterPlan> plan =
-                new RunningNodes(call.admin(), call.fanout())
-                        .plan()
-                        .filter(Plan::isRecorded)
-                        .map(Plan::now);
+                NodeInventory.askThoroughly(call.admin(), call.fanout()).recorded().map(Plan::now);
         List<String> addresses =
                 ClusterPlan.split(plan.map(ClusterPlan::nameServers).orElse(context.nameServers()));
         for (String node : plan.map(ClusterPlan::nodes).orElse(context.nodes())) {

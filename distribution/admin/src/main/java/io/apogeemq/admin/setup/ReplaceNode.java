@@ -8,6 +8,7 @@ import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.NodeInventory;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -15,8 +16,6 @@ import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Replacements;
 import io.apogeemq.node.Zones;
-import io.apogeemq.remoting.client.HostAndPort;
-import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -82,29 +80,26 @@ public final class ReplaceNode {
     }
 
     private void run() {
-        var nodes = new RunningNodes(admin, call.fanout());
-        Plan present = nodes.requirePlan();
+        var nodes = NodeInventory.askThoroughly(admin, call.fanout());
+        var editor = new PlanEditor(admin, call.fanout(), nodes);
+        Plan present = editor.present();
         PlanEditor.requireSilent(
                 admin, dead, "only a dead node can be replaced, so stop it for good first");
         SilentNode.requireDead(call, present.now(), dead);
-        Optional<Plan> recorded = Optional.of(present).filter(Plan::isRecorded);
-        String controllers =
-                recorded.map(it -> it.now().controllers()).or(context::controllers).orElseThrow();
-        Map<String, Group> sets =
-                admin.controllers()
-                        .groups(controllers, List.of(SyncStateData.ALL_NAMES))
-                        .replicasInfoTable();
+        Map<String, Group> sets = editor.sets();
         List<Replica> lost = lostMembers(dead, sets);
-        Change change = recorded.isPresent() ? inPlan(nodes, lost) : byPosition(planOf(sets), lost);
+        var survivors = new Survivors(call, sets);
+        Change change =
+                present.isRecorded()
+                        ? inPlan(editor, lost)
+                        : byPosition(withKnownSets(present.now(), sets), lost);
         Plan plan = change.after();
         if (!plan.equals(change.before()) && !dead.equals(next)) {
             PlanEditor.requireSilent(admin, next, "name a machine on which no node runs");
         }
         Zones zones = checkedZones(nodes.zones(), change);
         Path folder;
-        try (var staged =
-                new StagedFolders(
-                        call, context, change.before(), plan, new Survivors(call, sets))) {
+        try (var staged = new StagedFolders(call, context, change.before(), plan, survivors)) {
             folder = staged.stage(dead, next, zones.of(next));
             change.recording().run();
             staged.reveal();
@@ -112,7 +107,7 @@ public final class ReplaceNode {
         for (Replica member : lost) {
             admin.controllers()
                     .forgetBrokers(
-                            controllers,
+                            nodes.controllers(),
                             cluster,
                             member.brokerName(),
                             Long.toString(member.brokerId()));
@@ -139,8 +134,7 @@ public final class ReplaceNode {
         return after;
     }
 
-    private Change inPlan(RunningNodes nodes, List<Replica> lost) {
-        var editor = new PlanEditor(admin, call.fanout(), nodes);
+    private Change inPlan(PlanEditor editor, List<Replica> lost) {
         Plan after = editor.replacing(dead, next, !lost.isEmpty());
         return new Change(editor.present(), after, () -> editor.record(after));
     }
@@ -196,7 +190,7 @@ public final class ReplaceNode {
                         "the controllers still hear from '%s'; stop it for good, and try again in a few seconds"
                                 .formatted(node));
             }
-            if (!own.isEmpty() && !Survivors.hasMaster(set)) {
+            if (!own.isEmpty() && !set.hasMaster()) {
                 throw new CommandFailed(
                         "%s has no master, so '%s' may have the last copy of messages; start the other nodes, or accept the loss with 'mqadmin electMaster'"
                                 .formatted(own.get(0).brokerName(), node));
@@ -206,29 +200,11 @@ public final class ReplaceNode {
         return lost;
     }
 
-    /** As a master has it, since a context may be outdated or name only some nodes. */
-    private ClusterPlan planOf(Map<String, Group> sets) {
-        Map<String, String> settings =
-                admin.cluster().brokerConfig(Survivors.mastersOf(sets).get(0));
-        List<String> nodes =
-                ClusterPlan.split(settings.getOrDefault("namesrvAddr", "")).stream()
-                        .map(HostAndPort::hostOf)
-                        .toList();
-        String advice =
-                "these servers are not the nodes of initCluster; use removeController and cleanBrokerMetadata";
-        try {
-            String prefix = settings.getOrDefault("brokerName", "").replaceFirst("-[a-z]$", "");
-            long count =
-                    new ClusterPlan(nodes, nodes.size(), prefix)
-                            .brokerNames().stream().filter(sets::containsKey).count();
-            var plan = new ClusterPlan(nodes, (int) count, prefix);
-            if (!plan.controllers().equals(settings.get("controllerAddr"))) {
-                throw new CommandFailed(advice);
-            }
-            return plan;
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailed(advice);
-        }
+    /** The nodes may differ in replicaSets, so the sets count that the controllers know. */
+    private static ClusterPlan withKnownSets(ClusterPlan told, Map<String, Group> sets) {
+        var full = new ClusterPlan(told.nodes(), told.nodes().size(), told.prefix());
+        long count = full.brokerNames().stream().filter(sets::containsKey).count();
+        return new ClusterPlan(told.nodes(), (int) count, told.prefix());
     }
 
     private int positionIn(ClusterPlan plan, Replacements before) {

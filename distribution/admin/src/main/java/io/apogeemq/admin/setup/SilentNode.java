@@ -3,7 +3,6 @@ package io.apogeemq.admin.setup;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +13,11 @@ public final class SilentNode {
 
     /** @throws CommandFailed if its controller or one of its brokers answers, if only with a refusal */
     public static void requireDead(Invocation call, ClusterPlan plan, String node) {
-        var inspections = new Inspections(call.admin().connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(call.admin());
         List<String> servers = new ArrayList<>();
         plan.controllerId(node).ifPresent(any -> servers.add(ClusterPlan.controllerOf(node)));
         plan.setsOn(node).forEach(it -> servers.add(node + ':' + it.port()));
-        for (Asked<?> asked :
-                call.fanout().each(servers, it -> Asked.of(it, () -> inspections.nodeAt(it)))) {
+        for (Asked<?> asked : Asked.each(call.fanout(), servers, inspections::nodeAt)) {
             if (!asked.isSilent()) {
                 throw new CommandFailed(
                         "'%s' is alive at %s, and may be cut off from the other nodes; repair its network, or stop it first"

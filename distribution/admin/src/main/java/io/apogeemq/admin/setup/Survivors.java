@@ -5,7 +5,6 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.SecretFile;
@@ -74,14 +73,10 @@ final class Survivors {
                         .toList();
         masters.forEach(it -> settings.put(it, call.admin().cluster().brokerConfig(it)));
         stored.addAll(settings.get(masters.get(0)).keySet());
-        masters.forEach(
-                it ->
-                        stored.retainAll(
-                                call.admin()
-                                        .cluster()
-                                        .storedSettings(it)
-                                        .orElse(Map.of())
-                                        .keySet()));
+        for (String master : masters) {
+            stored.retainAll(
+                    call.admin().cluster().storedSettings(master).orElse(Map.of()).keySet());
+        }
         for (String slave : slaves) {
             Asked.of(slave, () -> call.admin().cluster().brokerConfig(slave))
                     .answer()
@@ -92,19 +87,11 @@ final class Survivors {
     /** At least one address. */
     static List<String> mastersOf(Map<String, Group> sets) {
         List<String> masters =
-                sets.values().stream()
-                        .filter(Survivors::hasMaster)
-                        .map(Group::masterAddress)
-                        .toList();
+                sets.values().stream().filter(Group::hasMaster).map(Group::masterAddress).toList();
         if (masters.isEmpty()) {
             throw new CommandFailed("no master runs; start the other nodes first");
         }
         return masters;
-    }
-
-    static boolean hasMaster(Group set) {
-        return set.inSyncReplicas().stream()
-                .anyMatch(it -> it.brokerId() == set.masterBrokerId() && it.alive());
     }
 
     /**
@@ -167,7 +154,7 @@ final class Survivors {
 
     private boolean isAccepted(AdminClient signed) {
         try (signed) {
-            new Inspections(signed.connections(), Asked.TIMEOUT).identity(masters.get(0));
+            Asked.inspections(signed).identity(masters.get(0));
             return true;
         } catch (MqException e) {
             if (Asked.isDenial(e)) {

@@ -2,10 +2,9 @@ package io.apogeemq.admin.standby;
 
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.admin.Sites;
-import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,10 @@ record SiteSurvey(
         }
         // These may be retired, so they count only if the other site may have forgotten some.
         if (names.isEmpty() || call.arguments().has("force")) {
-            names.addAll(gone(call, cluster));
+            GoneSets.ask(call.admin(), call.fanout())
+                    .names()
+                    .filter(it -> it.cluster().equals(cluster))
+                    .forEach(it -> names.add(it.brokerName()));
         }
         brokers.forEach(it -> names.add(it.brokerName()));
         masters.forEach(it -> names.remove(it.brokerName()));
@@ -96,15 +98,5 @@ record SiteSurvey(
         return standby.isFarBehind()
                 ? Optional.of("it is still catching up")
                 : standby.problems().stream().findFirst();
-    }
-
-    private static List<String> gone(Invocation call, String cluster) {
-        var inspections = new Inspections(call.admin().connections(), Asked.TIMEOUT);
-        return call.admin().nameServers().addresses().stream()
-                .flatMap(it -> Asked.of(it, () -> inspections.goneAt(it)).answer().stream())
-                .flatMap(it -> it.names().stream())
-                .filter(it -> it.cluster().equals(cluster))
-                .map(GoneBrokers.Name::brokerName)
-                .toList();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.GoneSets;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.finding.Verdict;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -47,9 +48,8 @@ class GoneReplicaSetsTest {
                                 new Topology(
                                         new Registry(List.of()),
                                         List.of(),
-                                        List.of(gone),
-                                        List.of(),
-                                        Map.of(),
+                                        new GoneSets(List.of(gone)),
+                                        NodeInventory.NONE,
                                         List.of(),
                                         List.of()),
                                 List.of(),

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -115,14 +114,10 @@ public final class ServersPage {
                                         .thenComparing(
                                                 ControllerMetadataResponseHeader
                                                         ::controllerLeaderId));
-        var sets =
-                quorum.elections().answer().map(SyncStateData::replicasInfoTable).orElse(Map.of());
+        var sets = quorum.sets();
         return new Servers.ControllerGroup(
                 quorum.members().stream().map(it -> controller(it, latest)).toList(),
-                sets.keySet().stream()
-                        .sorted()
-                        .map(it -> replicaSet(it, sets.get(it), registry))
-                        .toList(),
+                sets.keySet().stream().map(it -> replicaSet(it, sets.get(it), registry)).toList(),
                 problem(quorum.elections()));
     }
 
@@ -154,7 +149,7 @@ public final class ServersPage {
         Optional<String> master = Optional.of(set.masterAddress()).filter(it -> !it.isEmpty());
         return new Servers.ReplicaSet(
                 name,
-                registry.brokers().stream().anyMatch(it -> it.brokerName().equals(name)),
+                registry.lists(name),
                 master,
                 set.masterEpoch(),
                 set.reason(),

@@ -76,6 +76,12 @@ public record SyncStateData(
                     .toList();
         }
 
+        /** Whether there is a master, and the controllers hear from it. */
+        public boolean hasMaster() {
+            return inSyncReplicas.stream()
+                    .anyMatch(it -> it.brokerId() == masterBrokerId && it.alive());
+        }
+
         /** All members, in sync or not. */
         public Stream<Replica> members() {
             return Stream.concat(inSyncReplicas.stream(), notInSyncReplicas.stream());
