@@ -50,6 +50,11 @@ public abstract class CommandSyntax<B extends CommandSyntax<B>> {
         return self();
     }
 
+    /** Options that exclude each other. */
+    public B atMostOneOf(Option... alternatives) {
+        return with(OptionTexts.atMostOneOf(alternatives));
+    }
+
     public B with(Options shared) {
         options.addOptions(shared);
         return self();

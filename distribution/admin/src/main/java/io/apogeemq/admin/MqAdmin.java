@@ -86,24 +86,23 @@ public final class MqAdmin {
             return INVALID_USAGE;
         }
         String[] args = Arrays.copyOfRange(line, start, line.length);
-        if (args.length == 0 || args[0].equals("-h") || args[0].equals("--help")) {
+        boolean asksForHelp = args.length == 0 || args[0].equalsIgnoreCase("help");
+        if ((asksForHelp && args.length < 2) || args[0].equals("-h") || args[0].equals("--help")) {
             new HelpText(out).printAll(table);
             return DONE;
-        }
-        if (args[0].equalsIgnoreCase("help")) {
-            return help(args);
         }
         if (args[0].equalsIgnoreCase("completion")) {
             return completion(args);
         }
-        Optional<Command> command = table.find(args[0]);
+        String name = args[asksForHelp ? 1 : 0];
+        Optional<Command> command = table.find(name);
         if (command.isEmpty()) {
-            return unknownCommand(args[0]);
+            return unknownCommand(name);
         }
         Options options = withCommonOptions(command.get().options());
         List<String> words = new ArrayList<>(List.of(line));
         words.remove(start);
-        if (words.contains("-h") || words.contains("--help")) {
+        if (asksForHelp || words.contains("-h") || words.contains("--help")) {
             new HelpText(out).print(command.get(), options);
             return DONE;
         }
@@ -117,19 +116,6 @@ public final class MqAdmin {
             return 2;
         }
         return first.startsWith("--context=") ? 1 : 0;
-    }
-
-    private int help(String[] args) {
-        if (args.length == 1) {
-            new HelpText(out).printAll(table);
-            return DONE;
-        }
-        Optional<Command> command = table.find(args[1]);
-        if (command.isEmpty()) {
-            return unknownCommand(args[1]);
-        }
-        new HelpText(out).print(command.get(), withCommonOptions(command.get().options()));
-        return DONE;
     }
 
     private int completion(String[] args) {

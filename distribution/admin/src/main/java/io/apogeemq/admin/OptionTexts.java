@@ -58,6 +58,13 @@ public final class OptionTexts {
                 value("c", "clusterName", "on every master of this cluster"));
     }
 
+    /** The same for a command that takes all masters if neither is given. */
+    public static OptionGroup optionalBrokerOrCluster() {
+        OptionGroup group = brokerOrCluster();
+        group.setRequired(false);
+        return group;
+    }
+
     /** Options of which exactly one is required. */
     public static OptionGroup oneOf(Option... alternatives) {
         OptionGroup group = atMostOneOf(alternatives);

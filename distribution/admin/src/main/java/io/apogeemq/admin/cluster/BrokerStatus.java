@@ -6,13 +6,10 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.IfMissing;
-import io.apogeemq.client.admin.Cluster;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -27,42 +24,37 @@ public final class BrokerStatus {
 
     /** The command for status and counters. */
     public static Command command() {
-        return command(
-                "brokerStatus",
-                "show the status and counters of brokers",
-                call -> {
-                    String start = call.arguments().has("clusterName") ? "%1$-24s " : "";
-                    run(call, Cluster::brokerStatus, "", start + "%2$-32s: %3$s");
-                });
+        return named("brokerStatus")
+                .purpose("show the status and counters of brokers")
+                .runs(BrokerStatus::showStatus);
     }
 
     /** The command for settings. */
     public static Command ofSettings() {
-        return command(
-                "getBrokerConfig",
-                "show the effective settings of brokers",
-                call -> run(call, Cluster::brokerConfig, SETTINGS_HEAD, SETTINGS_LINE));
+        return named("getBrokerConfig")
+                .purpose("show the effective settings of brokers")
+                .runs(
+                        call ->
+                                showSettings(
+                                        call,
+                                        Targets.of(call, IfMissing.SHOW),
+                                        call.admin().cluster()::brokerConfig));
     }
 
-    private static Command command(String name, String purpose, Consumer<Invocation> action) {
+    private static Command.Builder named(String name) {
         return Command.named(name, Subject.CLUSTER)
                 .readsOnly()
-                .purpose(purpose)
                 .with(OptionTexts.brokerOrCluster())
-                .examples("-b 192.0.2.1:10911", "-c DefaultCluster")
-                .runs(action);
+                .examples("-b 192.0.2.1:10911", "-c DefaultCluster");
     }
 
-    private static void run(
-            Invocation call,
-            BiFunction<Cluster, String, SortedMap<String, String>> question,
-            String head,
-            String line) {
+    private static void showStatus(Invocation call) {
+        String line = (call.arguments().has("clusterName") ? "%1$-24s " : "") + "%2$-32s: %3$s";
         show(
                 call,
                 Targets.of(call, IfMissing.SHOW),
-                address -> question.apply(call.admin().cluster(), address),
-                head,
+                call.admin().cluster()::brokerStatus,
+                "",
                 line);
     }
 

@@ -71,13 +71,11 @@ public final class CheckNodes {
                 .readsOnly()
                 .purpose("say whether the cluster is whole, or whether a node or zone may stop")
                 .required("a", "controllerAddress", "any controller, host:port")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.value(
-                                        "stop",
-                                        "the node that is to stop, as the servers' addresses name it"),
-                                OptionTexts.value(
-                                        "stopZone", "the zone whose nodes are to stop together")))
+                .atMostOneOf(
+                        OptionTexts.value(
+                                "stop",
+                                "the node that is to stop, as the servers' addresses name it"),
+                        OptionTexts.value("stopZone", "the zone whose nodes are to stop together"))
                 .value("wait", "seconds to wait for a yes (default: 0)")
                 .examples(
                         "-a mq1:9878 --stop mq2",

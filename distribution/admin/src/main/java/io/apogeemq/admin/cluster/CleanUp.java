@@ -9,8 +9,7 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.IfMissing;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
+import org.apache.commons.cli.Option;
 
 /**
  * Makes brokers delete old files now, regardless of the configured hour. Without a broker or
@@ -54,19 +53,13 @@ public final class CleanUp {
 
     private static Command command(
             String name, String purpose, BiConsumer<Invocation, String> action) {
+        Option alias = OptionTexts.value("cluster", "the same as --clusterName");
         return Command.named(name, Subject.CLUSTER)
                 .destructive()
                 .purpose(purpose)
-                .with(options())
+                .with(OptionTexts.optionalBrokerOrCluster().addOption(alias))
                 .examples("-c DefaultCluster", "-b 192.0.2.1:10911")
                 .runs(call -> run(call, action));
-    }
-
-    private static Options options() {
-        OptionGroup where = OptionTexts.brokerOrCluster();
-        where.addOption(OptionTexts.value("cluster", "the same as --clusterName"));
-        where.setRequired(false);
-        return new Options().addOptionGroup(where);
     }
 
     private static void run(Invocation call, BiConsumer<Invocation, String> action) {

@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.commons.cli.OptionGroup;
 
 /** Shows who holds log files, and gives their unread messages up. Threads: confined to the main thread. */
 public final class FreeDisk {
@@ -39,13 +38,12 @@ public final class FreeDisk {
     private FreeDisk() {}
 
     public static Command command() {
-        OptionGroup where = OptionTexts.brokerOrCluster();
-        where.setRequired(false);
+
         return Command.named("freeDisk", Subject.CLUSTER)
                 .destructiveWith("dropUnconsumed")
                 .purpose(
                         "show who holds the log files, or give up unread messages to free their space")
-                .with(where)
+                .with(OptionTexts.optionalBrokerOrCluster())
                 .value(
                         "t",
                         "topic",

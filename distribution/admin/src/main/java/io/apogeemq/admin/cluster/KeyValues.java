@@ -3,39 +3,34 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import org.apache.commons.cli.Options;
 
 /** Changes the key-value store of all NameServers. Threads: confined to the main thread. */
 public final class KeyValues {
     private KeyValues() {}
 
     public static Command update() {
-        return Command.named("updateKvConfig", Subject.NAME_SERVERS)
-                .changesWhatItNames()
+        return named("updateKvConfig")
                 .purpose("set an entry of the NameServers' key-value store")
-                .with(options())
                 .required("v", "value", "its value")
                 .examples("-s ORDER_TOPIC_CONFIG -k orders -v broker-a:8")
                 .runs(KeyValues::runUpdate);
     }
 
     public static Command delete() {
-        return Command.named("deleteKvConfig", Subject.NAME_SERVERS)
-                .changesWhatItNames()
+        return named("deleteKvConfig")
                 .destructive()
                 .purpose("delete an entry of the NameServers' key-value store")
-                .with(options())
                 .examples("-s ORDER_TOPIC_CONFIG -k orders")
                 .runs(KeyValues::runDelete);
     }
 
-    private static Options options() {
-        return new Options()
-                .addOption(OptionTexts.required("s", "namespace", "its namespace"))
-                .addOption(OptionTexts.required("k", "key", "its key"));
+    private static Command.Builder named(String name) {
+        return Command.named(name, Subject.NAME_SERVERS)
+                .changesWhatItNames()
+                .required("s", "namespace", "its namespace")
+                .required("k", "key", "its key");
     }
 
     private static void runUpdate(Invocation call) {

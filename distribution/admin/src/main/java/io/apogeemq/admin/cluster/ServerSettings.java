@@ -2,12 +2,10 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import java.util.Map;
 import java.util.function.BiFunction;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows and changes the settings of NameServers and controllers. Each server has its own, so a change
@@ -34,10 +32,9 @@ public final class ServerSettings {
     }
 
     public static Command ofControllers() {
-        return Command.named("getControllerConfig", Subject.NAME_SERVERS)
+        return forControllers("getControllerConfig")
                 .readsOnly()
                 .purpose("show the effective settings of controllers")
-                .with(controllers())
                 .examples(CONTROLLERS)
                 .runs(
                         call ->
@@ -48,10 +45,8 @@ public final class ServerSettings {
     }
 
     public static Command updateNameServers() {
-        return Command.named("updateNamesrvConfig", Subject.NAME_SERVERS)
-                .changesWhatItNames()
+        return withChange(Command.named("updateNamesrvConfig", Subject.NAME_SERVERS))
                 .purpose("change a setting of the running NameServers")
-                .with(withChange(new Options()))
                 .examples("-k orderMessageEnable -v true")
                 .runs(
                         call ->
@@ -63,10 +58,8 @@ public final class ServerSettings {
     }
 
     public static Command updateControllers() {
-        return Command.named("updateControllerConfig", Subject.NAME_SERVERS)
-                .changesWhatItNames()
+        return withChange(forControllers("updateControllerConfig"))
                 .purpose("change a setting of running controllers")
-                .with(withChange(controllers()))
                 .examples(CONTROLLERS + " -k enableElectUncleanMaster -v false")
                 .runs(
                         call ->
@@ -77,16 +70,15 @@ public final class ServerSettings {
                                         call.admin().controllers()::updateConfig));
     }
 
-    private static Options controllers() {
-        return new Options()
-                .addOption(
-                        OptionTexts.required(
-                                "a", "controllerAddress", "the controllers, host:port;host:port"));
+    private static Command.Builder forControllers(String name) {
+        return Command.named(name, Subject.NAME_SERVERS)
+                .required("a", "controllerAddress", "the controllers, host:port;host:port");
     }
 
-    private static Options withChange(Options options) {
-        return options.addOption(OptionTexts.required("k", "key", "name of the setting"))
-                .addOption(OptionTexts.required("v", "value", "new value"));
+    private static Command.Builder withChange(Command.Builder command) {
+        return command.changesWhatItNames()
+                .required("k", "key", "name of the setting")
+                .required("v", "value", "new value");
     }
 
     private static void update(

@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.commons.cli.Option;
 
 /**
  * Changes one setting of running brokers. On nodes any member may lead, so a change for the cluster goes to all.
@@ -68,18 +67,11 @@ public final class UpdateBrokerConfig {
                 .value("a", "updateAllBroker", "true: with -c also on slaves (default: on nodes)")
                 .required("k", "key", "name of the setting")
                 .value("v", "value", "new value")
-                .with(
-                        new Option(
-                                null,
-                                "unset",
-                                false,
-                                "on nodes: remove the stored value, and use that of node.conf"))
-                .with(
-                        new Option(
-                                null,
-                                "dropUnconsumed",
-                                false,
-                                "go on although a lower fileReservedTime drops unconsumed messages"))
+                .flag(null, "unset", "on nodes: remove the stored value, and use that of node.conf")
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "go on although a lower fileReservedTime drops unconsumed messages")
                 .examples(
                         "-c DefaultCluster -k fileReservedTime -v 168",
                         "-c DefaultCluster -k deleteWhen --unset")

@@ -12,28 +12,25 @@ import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import java.io.PrintStream;
 import java.util.Locale;
-import org.apache.commons.cli.OptionGroup;
 
 /** Shows the copy jobs of a master and what it keeps for those of others, and ends one that its own command can't reach. */
 public final class ListCopyJobs {
     private ListCopyJobs() {}
 
     public static Command command() {
-        OptionGroup changes = new OptionGroup();
-        changes.addOption(OptionTexts.value("x", "stop", "stop the job of this name"));
-        changes.addOption(
-                OptionTexts.value(
-                        "forget", "give up what the stopped job of this name has not copied"));
-        changes.addOption(
-                OptionTexts.value(
-                        "release",
-                        "keep no log for the job of this name, whose own broker is gone"));
         return Command.named("copyJobs", Subject.SCALING)
                 .changesWhatItNames()
                 .destructiveWith("forget", "release")
                 .purpose("show the copy jobs of a broker, and the log that it keeps for others")
                 .required("b", "brokerAddr", "address of a master")
-                .with(changes)
+                .atMostOneOf(
+                        OptionTexts.value("x", "stop", "stop the job of this name"),
+                        OptionTexts.value(
+                                "forget",
+                                "give up what the stopped job of this name has not copied"),
+                        OptionTexts.value(
+                                "release",
+                                "keep no log for the job of this name, whose own broker is gone"))
                 .examples("-b 127.0.0.1:10911")
                 .runs(ListCopyJobs::run);
     }

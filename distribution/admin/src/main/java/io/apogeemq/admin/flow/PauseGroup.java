@@ -3,7 +3,6 @@ package io.apogeemq.admin.flow;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.GroupPause;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Pauses and resumes a group on a topic.
@@ -25,27 +23,24 @@ public final class PauseGroup {
     private PauseGroup() {}
 
     public static Command pause() {
-        return Command.named("pauseGroup", Subject.SCALING)
+        return named("pauseGroup")
                 .purpose("stop delivering a topic to a group, and the group's retries")
-                .with(options())
                 .flag("k", "keepRetries", "go on delivering the group's retries")
-                .examples("-g billing -t Orders")
                 .runs(PauseGroup::runPause);
     }
 
     public static Command resume() {
-        return Command.named("resumeGroup", Subject.SCALING)
+        return named("resumeGroup")
                 .purpose("deliver a topic to a paused group again")
-                .with(options())
-                .examples("-g billing -t Orders")
                 .runs(PauseGroup::runResume);
     }
 
-    private static Options options() {
-        return new Options()
-                .addOptionGroup(FlowTargets.options())
-                .addOption(OptionTexts.required("g", "groupName", "name of the group"))
-                .addOption(OptionTexts.required("t", "topic", "name of the topic"));
+    private static Command.Builder named(String name) {
+        return Command.named(name, Subject.SCALING)
+                .with(FlowTargets.options())
+                .required("g", "groupName", "name of the group")
+                .required("t", "topic", "name of the topic")
+                .examples("-g billing -t Orders");
     }
 
     private static void runPause(Invocation call) {

@@ -5,7 +5,6 @@ import io.apogeemq.admin.OptionTexts;
 import java.time.Duration;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /**
  * The options that commands with a {@link Plan} have in common.
@@ -34,12 +33,11 @@ public record PlanOptions(Mode mode, int rate, Duration routeWait) {
      *
      * @param stopping what {@code --stop} does, for the help text
      */
-    public static Options modes(String stopping) {
-        OptionGroup modes = new OptionGroup();
-        modes.addOption(OptionTexts.flag(null, "dryRun", "only check and show the plan"));
-        modes.addOption(OptionTexts.flag("s", "status", "only show how far it is"));
-        modes.addOption(OptionTexts.flag("x", "stop", stopping));
-        return new Options().addOptionGroup(modes);
+    public static OptionGroup modes(String stopping) {
+        return OptionTexts.atMostOneOf(
+                OptionTexts.flag(null, "dryRun", "only check and show the plan"),
+                OptionTexts.flag("s", "status", "only show how far it is"),
+                OptionTexts.flag("x", "stop", stopping));
     }
 
     /** {@code --rate}, for commands that copy messages. */

@@ -29,15 +29,13 @@ public final class TopicExpand {
                         "give a topic more queues or more brokers, so that no consumer skips a message")
                 .required("t", "topic", "name of the topic")
                 .value("q", "queues", "number of queues on each of the brokers (default: as now)")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.repeatable(
-                                        OptionTexts.value(
-                                                "b",
-                                                "brokerName",
-                                                "on these brokers, separated by commas (default: those that have the topic)")),
+                .atMostOneOf(
+                        OptionTexts.repeatable(
                                 OptionTexts.value(
-                                        "c", "clusterName", "on every broker of this cluster")))
+                                        "b",
+                                        "brokerName",
+                                        "on these brokers, separated by commas (default: those that have the topic)")),
+                        OptionTexts.value("c", "clusterName", "on every broker of this cluster"))
                 .flag(null, "keepOrder", "keep the order of each key's messages")
                 .repeatable(
                         "ignoreGroup",

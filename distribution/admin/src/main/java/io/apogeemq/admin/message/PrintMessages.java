@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.apache.commons.cli.Options;
 
 /**
  * Prints all messages of a topic or a queue, or counts them by tag. Each is printed as it is read, also
@@ -47,19 +46,15 @@ public final class PrintMessages {
     }
 
     public static Command ofTopic() {
-        return Command.named("printMsg", Subject.MESSAGES)
-                .readsOnly()
+        return named("printMsg", true)
                 .purpose("print all messages of a topic")
-                .with(options(true))
                 .examples("-t orders", "-t orders -s 'created || paid' -b 2026-01-31#08:00:00:000")
                 .runs(call -> new PrintMessages(call, true).printTopic());
     }
 
     public static Command ofQueue() {
-        return Command.named("printMsgByQueue", Subject.MESSAGES)
-                .readsOnly()
+        return named("printMsgByQueue", false)
                 .purpose("print the messages of one queue, or count them by tag")
-                .with(options(false))
                 .required("a", "brokerName", "name of the broker")
                 .required("i", "queueId", "the queue")
                 .value("p", "print", "true: print the messages")
@@ -70,20 +65,18 @@ public final class PrintMessages {
                 .runs(call -> new PrintMessages(call, false).printQueue());
     }
 
-    private static Options options(boolean printsBodies) {
-        return new Options()
-                .addOption(OptionTexts.required("t", "topic", "topic to read"))
-                .addOption(BodyCharset.option("c", "charsetName"))
-                .addOption(OptionTexts.value("s", "subExpression", "only these tags: 'A || B'"))
-                .addOption(OptionTexts.time("b", "beginTimestamp", "stored since then"))
-                .addOption(OptionTexts.time("e", "endTimestamp", "stored before then"))
-                .addOption(
-                        OptionTexts.value(
-                                "d",
-                                "printBody",
-                                "whether text output has the bodies (default: "
-                                        + printsBodies
-                                        + ")"));
+    private static Command.Builder named(String name, boolean printsBodies) {
+        return Command.named(name, Subject.MESSAGES)
+                .readsOnly()
+                .required("t", "topic", "topic to read")
+                .with(BodyCharset.option("c", "charsetName"))
+                .value("s", "subExpression", "only these tags: 'A || B'")
+                .with(OptionTexts.time("b", "beginTimestamp", "stored since then"))
+                .with(OptionTexts.time("e", "endTimestamp", "stored before then"))
+                .value(
+                        "d",
+                        "printBody",
+                        "whether text output has the bodies (default: " + printsBodies + ")");
     }
 
     private void printTopic() {

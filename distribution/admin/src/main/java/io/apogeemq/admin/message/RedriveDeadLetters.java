@@ -39,23 +39,21 @@ public final class RedriveDeadLetters {
                 .with(DeadLetterOptions.options())
                 .flag("a", "all", "all dead letters of the group")
                 .flag(null, "open", "leave out those that were redriven or dismissed")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.value("t", "topic", "send to this topic"),
-                                OptionTexts.flag(
-                                        null,
-                                        "toOrigin",
-                                        "send to the topic each message came from: all its groups get it again")))
+                .atMostOneOf(
+                        OptionTexts.value("t", "topic", "send to this topic"),
+                        OptionTexts.flag(
+                                null,
+                                "toOrigin",
+                                "send to the topic each message came from: all its groups get it again"))
                 .value(
                         "rate",
                         "maximum number of messages per second on each broker (default: "
                                 + DEFAULT_RATE
                                 + ")")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.flag(null, "dryRun", "only count the messages"),
-                                OptionTexts.flag("s", "status", "only show the latest redrives"),
-                                OptionTexts.flag("x", "stop", "stop the running redrive")))
+                .atMostOneOf(
+                        OptionTexts.flag(null, "dryRun", "only count the messages"),
+                        OptionTexts.flag("s", "status", "only show the latest redrives"),
+                        OptionTexts.flag("x", "stop", "stop the running redrive"))
                 .examples(
                         "-g billing -i 7F00000100002A9F0000000000000000",
                         "-g billing --all --dryRun",

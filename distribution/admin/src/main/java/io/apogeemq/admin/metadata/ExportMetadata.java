@@ -38,25 +38,20 @@ public final class ExportMetadata {
                 .purpose("write the topics and groups to metadata.json")
                 .with(OptionTexts.brokerOrCluster())
                 .with(ExportFile.option())
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.flag(
-                                        null,
-                                        "yaml",
-                                        "also settings, users and rules, to metadata.yaml for 'mqadmin apply'"),
-                                OptionTexts.flag("t", "topic", "only topics, to topic.json"),
-                                OptionTexts.flag(
-                                        "g",
-                                        "subscriptionGroup",
-                                        "only groups, to subscriptionGroup.json"),
-                                OptionTexts.flag(
-                                        null,
-                                        "users",
-                                        "only the users of Apache's broker -b, with passwords, to users.json"),
-                                OptionTexts.flag(
-                                        null,
-                                        "forStore",
-                                        "all tables of broker -b, for 'mqstore adopt'")))
+                .atMostOneOf(
+                        OptionTexts.flag(
+                                null,
+                                "yaml",
+                                "also settings, users and rules, to metadata.yaml for 'mqadmin apply'"),
+                        OptionTexts.flag("t", "topic", "only topics, to topic.json"),
+                        OptionTexts.flag(
+                                "g", "subscriptionGroup", "only groups, to subscriptionGroup.json"),
+                        OptionTexts.flag(
+                                null,
+                                "users",
+                                "only the users of Apache's broker -b, with passwords, to users.json"),
+                        OptionTexts.flag(
+                                null, "forStore", "all tables of broker -b, for 'mqstore adopt'"))
                 .with(Apply.brokersOption())
                 .flag("s", "specialTopic", "also retry and dead-letter topics")
                 .examples("-c DefaultCluster -f export", "-b 192.0.2.1:10911 --forStore -f export")

@@ -39,14 +39,13 @@ public final class Migrate {
                         null,
                         "discardPops",
                         "give up what was popped from Apache's broker and not acknowledged")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.flag(null, "dryRun", "only compare the brokers"),
-                                OptionTexts.flag(
-                                        null, "abort", "make the old master accept messages again"),
-                                OptionTexts.value(
-                                        "logEnd",
-                                        "go on after the old master was stopped; an earlier run has printed the value")))
+                .atMostOneOf(
+                        OptionTexts.flag(null, "dryRun", "only compare the brokers"),
+                        OptionTexts.flag(
+                                null, "abort", "make the old master accept messages again"),
+                        OptionTexts.value(
+                                "logEnd",
+                                "go on after the old master was stopped; an earlier run has printed the value"))
                 .examples(
                         "-f 192.0.2.1:10911 -t 192.0.2.2:10911 --dryRun",
                         "-f 192.0.2.1:10911 -t 192.0.2.2:10911",

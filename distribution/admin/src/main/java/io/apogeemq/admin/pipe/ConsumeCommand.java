@@ -21,29 +21,22 @@ public final class ConsumeCommand {
                 .with(
                         OptionTexts.time(
                                 null, "since", "begin at this time (default: the oldest message)"))
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.time(
-                                        null,
-                                        "until",
-                                        "end at this time (default: the present end)"),
-                                OptionTexts.flag(
-                                        "f", "follow", "go on with new messages, until Ctrl-C")))
+                .atMostOneOf(
+                        OptionTexts.time(
+                                null, "until", "end at this time (default: the present end)"),
+                        OptionTexts.flag("f", "follow", "go on with new messages, until Ctrl-C"))
                 .value("count", "end after so many messages")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.value("tag", "only these tags, such as 'paid || sent'"),
-                                OptionTexts.value(
-                                        "sql",
-                                        "only messages whose properties fulfil this condition")))
+                .atMostOneOf(
+                        OptionTexts.value("tag", "only these tags, such as 'paid || sent'"),
+                        OptionTexts.value(
+                                "sql", "only messages whose properties fulfil this condition"))
                 .value("k", "key", "only messages with this key")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.flag(null, "bodies", "print only the bodies"),
-                                OptionTexts.flag(
-                                        null,
-                                        "raw",
-                                        "write only the bodies' exact bytes, with nothing between them; not to a terminal")))
+                .atMostOneOf(
+                        OptionTexts.flag(null, "bodies", "print only the bodies"),
+                        OptionTexts.flag(
+                                null,
+                                "raw",
+                                "write only the bodies' exact bytes, with nothing between them; not to a terminal"))
                 .examples(
                         "-t orders --last 10 --follow",
                         "-t orders --tag paid --bodies",

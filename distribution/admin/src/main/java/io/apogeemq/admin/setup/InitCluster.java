@@ -69,14 +69,13 @@ public final class InitCluster {
                         SharedNames.option(
                                 "one more name in every certificate, such as that of a load balancer"))
                 .value("dir", "where the folders go (default: cluster)")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.value(
-                                        "replicaSets",
-                                        "number of replica sets (default: one for each node)"),
-                                OptionTexts.value(
-                                        FollowedSite.OPTION,
-                                        "make it the standby site of the running cluster that has this administrator's folder")))
+                .atMostOneOf(
+                        OptionTexts.value(
+                                "replicaSets",
+                                "number of replica sets (default: one for each node)"),
+                        OptionTexts.value(
+                                FollowedSite.OPTION,
+                                "make it the standby site of the running cluster that has this administrator's folder"))
                 .value(
                         "clusterName",
                         "name of the cluster, which must differ from that of other brokers beside it (default: DefaultCluster)")

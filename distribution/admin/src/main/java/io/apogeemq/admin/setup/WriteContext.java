@@ -4,7 +4,6 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.user.PasswordOptions;
@@ -40,9 +39,9 @@ public final class WriteContext {
         return Command.named("writeContext", Subject.USERS)
                 .changesWhatItNames()
                 .purpose("write a folder with which another user reaches this cluster")
-                .with(OptionTexts.required("u", "username", "name of the user"))
+                .required("u", "username", "name of the user")
                 .with(PasswordOptions.group(true))
-                .with(OptionTexts.required(null, "dir", "the new folder"))
+                .required(null, "dir", "the new folder")
                 .examples("-u pay --passwordFile pay.secret --dir pay")
                 .runs(WriteContext::run);
     }

@@ -28,16 +28,15 @@ public final class TopicList {
         return Command.named("topicList", Subject.TOPICS)
                 .readsOnly()
                 .purpose("list the names of all topics")
-                .with(
-                        OptionTexts.atMostOneOf(
-                                OptionTexts.flag(
-                                        "c",
-                                        "clusterModel",
-                                        "show the cluster and consumer groups of each topic"),
-                                OptionTexts.flag(
-                                        "l",
-                                        "long",
-                                        "a table of your topics, with queues, messages, rate, retention and groups")))
+                .atMostOneOf(
+                        OptionTexts.flag(
+                                "c",
+                                "clusterModel",
+                                "show the cluster and consumer groups of each topic"),
+                        OptionTexts.flag(
+                                "l",
+                                "long",
+                                "a table of your topics, with queues, messages, rate, retention and groups"))
                 .examples("", "--long", "-c")
                 .runs(TopicList::run);
     }

@@ -10,18 +10,16 @@ import io.apogeemq.admin.operation.TopicEdit;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import java.util.Map;
-import org.apache.commons.cli.OptionGroup;
 
 /** Changes the permission of a topic and keeps its other settings. Threads: confined to the main thread. */
 public final class UpdateTopicPerm {
     private UpdateTopicPerm() {}
 
     public static Command command() {
-        OptionGroup where = OptionTexts.brokerOrCluster();
-        where.setRequired(false);
+
         return Command.named("updateTopicPerm", Subject.TOPICS)
                 .purpose("change only the permission of a topic")
-                .with(where)
+                .with(OptionTexts.optionalBrokerOrCluster())
                 .required("t", "topic", "name of the topic")
                 .required("p", "perm", "2 write, 4 read, 6 both")
                 .examples("-c DefaultCluster -t orders -p 4")

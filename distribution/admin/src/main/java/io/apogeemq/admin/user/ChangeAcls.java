@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.commons.cli.Options;
 
 /** Sets and deletes the rules of a user. */
 public final class ChangeAcls {
@@ -37,9 +36,8 @@ public final class ChangeAcls {
     }
 
     private static Command put(String verb, String purpose) {
-        return Command.named(verb + "Acl", Subject.USERS)
+        return forOneSubject(verb + "Acl")
                 .purpose(purpose)
-                .with(forOneSubject())
                 .required("r", "resources", RESOURCES)
                 .required("a", "actions", "some of Pub,Sub,Create,Update,Delete,Get,List; or All")
                 .required("d", "decision", "Allow or Deny")
@@ -53,23 +51,21 @@ public final class ChangeAcls {
     }
 
     public static Command delete() {
-        return Command.named("deleteAcl", Subject.USERS)
+        return forOneSubject("deleteAcl")
                 .destructive()
                 .purpose("delete rules of a user")
-                .with(forOneSubject())
                 .value("r", "resources", RESOURCES + " (default: all its rules)")
                 .examples("-c DefaultCluster -s User:billing -r Topic:orders")
                 .runs(ChangeAcls::delete);
     }
 
-    private static Options forOneSubject() {
-        return new Options()
-                .addOptionGroup(OptionTexts.brokerOrCluster())
-                .addOption(OptionTexts.required("s", "subject", "the user, like User:billing"))
-                .addOption(
-                        OptionTexts.value(
-                                "policyType",
-                                "Custom, or Default for where no custom rule matches (default: Custom)"));
+    private static Command.Builder forOneSubject(String name) {
+        return Command.named(name, Subject.USERS)
+                .with(OptionTexts.brokerOrCluster())
+                .required("s", "subject", "the user, like User:billing")
+                .value(
+                        "policyType",
+                        "Custom, or Default for where no custom rule matches (default: Custom)");
     }
 
     private static void put(Invocation call, String verb) {

@@ -15,16 +15,14 @@ import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.apache.commons.cli.Options;
 
 /** Creates, updates and deletes users. */
 public final class ChangeUsers {
     private ChangeUsers() {}
 
     public static Command create() {
-        return Command.named("createUser", Subject.USERS)
+        return forOneUser("createUser")
                 .purpose("create a user")
-                .with(forOneUser())
                 .with(PasswordOptions.group(true))
                 .value("t", "userType", "Normal, or Super who may do everything (default: Normal)")
                 .examples("-c DefaultCluster -u billing --passwordFile billing.secret")
@@ -32,9 +30,8 @@ public final class ChangeUsers {
     }
 
     public static Command update() {
-        return Command.named("updateUser", Subject.USERS)
+        return forOneUser("updateUser")
                 .purpose("change a user's password, type or status")
-                .with(forOneUser())
                 .with(PasswordOptions.group(false))
                 .value("t", "userType", "Normal or Super")
                 .value("s", "userStatus", "enable or disable")
@@ -51,19 +48,17 @@ public final class ChangeUsers {
     }
 
     public static Command delete() {
-        return Command.named("deleteUser", Subject.USERS)
+        return forOneUser("deleteUser")
                 .destructive()
                 .purpose("delete a user with its rules")
-                .with(forOneUser())
                 .examples("-c DefaultCluster -u billing")
                 .runs(ChangeUsers::delete);
     }
 
-    private static Options forOneUser() {
-        return new Options()
-                .addOptionGroup(OptionTexts.brokerOrCluster())
-                .addOption(
-                        OptionTexts.required("u", "username", "name of the user, its access key"));
+    private static Command.Builder forOneUser(String name) {
+        return Command.named(name, Subject.USERS)
+                .with(OptionTexts.brokerOrCluster())
+                .required("u", "username", "name of the user, its access key");
     }
 
     private static void create(Invocation call) {

@@ -3,7 +3,6 @@ package io.apogeemq.admin.user;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
@@ -15,39 +14,32 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.apache.commons.cli.Options;
 
 /** Copies users, or their rules, from one broker to another, such as a new one. */
 public final class CopyUsers {
-    private static final String EXAMPLE = "-f 192.0.2.1:10911 -t 192.0.2.2:10911";
 
     private CopyUsers() {}
 
     public static Command users() {
-        return Command.named("copyUser", Subject.USERS)
-                .changesWhatItNames()
+        return betweenBrokers("copyUser")
                 .purpose("copy users with their passwords to another broker")
-                .with(betweenBrokers())
                 .value("u", "usernames", "like billing,shop (default: all)")
-                .examples(EXAMPLE)
                 .runs(CopyUsers::copyUsers);
     }
 
     public static Command acls() {
-        return Command.named("copyAcl", Subject.USERS)
-                .changesWhatItNames()
+        return betweenBrokers("copyAcl")
                 .purpose("copy the rules of users to another broker")
-                .with(betweenBrokers())
                 .value("s", "subjects", "like User:billing,User:shop (default: all)")
-                .examples(EXAMPLE)
                 .runs(CopyUsers::copyAcls);
     }
 
-    private static Options betweenBrokers() {
-        return new Options()
-                .addOption(OptionTexts.required("f", "fromBroker", "the source, host:port"))
-                .addOption(
-                        OptionTexts.required("t", "toBroker", "the target, a master, host:port"));
+    private static Command.Builder betweenBrokers(String name) {
+        return Command.named(name, Subject.USERS)
+                .changesWhatItNames()
+                .required("f", "fromBroker", "the source, host:port")
+                .required("t", "toBroker", "the target, a master, host:port")
+                .examples("-f 192.0.2.1:10911 -t 192.0.2.2:10911");
     }
 
     private static void copyUsers(Invocation call) {

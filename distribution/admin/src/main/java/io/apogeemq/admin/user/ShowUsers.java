@@ -27,44 +27,40 @@ public final class ShowUsers {
     private ShowUsers() {}
 
     public static Command getUser() {
-        return Command.named("getUser", Subject.USERS)
-                .readsOnly()
+        return named("getUser")
                 .purpose("show a user")
-                .with(OptionTexts.brokerOrCluster())
                 .value("u", "username", "name of the user (default: all)")
                 .examples("-c DefaultCluster -u billing")
                 .runs(ShowUsers::getUser);
     }
 
     public static Command listUser() {
-        return Command.named("listUser", Subject.USERS)
-                .readsOnly()
+        return named("listUser")
                 .purpose("list the users")
-                .with(OptionTexts.brokerOrCluster())
                 .value("f", "filter", "only names that contain this")
                 .examples("-c DefaultCluster")
                 .runs(ShowUsers::listUser);
     }
 
     public static Command getAcl() {
-        return Command.named("getAcl", Subject.USERS)
-                .readsOnly()
+        return named("getAcl")
                 .purpose("show the rules of a user")
-                .with(OptionTexts.brokerOrCluster())
                 .value("s", "subject", "the user, like User:billing (default: all)")
                 .examples("-c DefaultCluster -s User:billing")
                 .runs(ShowUsers::getAcl);
     }
 
     public static Command listAcl() {
-        return Command.named("listAcl", Subject.USERS)
-                .readsOnly()
+        return named("listAcl")
                 .purpose("list the rules of all users")
-                .with(OptionTexts.brokerOrCluster())
                 .value("s", "subject", "only subjects that contain this")
                 .value("r", "resource", "only resources that contain this")
                 .examples("-c DefaultCluster -r Topic:orders")
                 .runs(ShowUsers::listAcl);
+    }
+
+    private static Command.Builder named(String name) {
+        return Command.named(name, Subject.USERS).readsOnly().with(OptionTexts.brokerOrCluster());
     }
 
     private static void getUser(Invocation call) {
