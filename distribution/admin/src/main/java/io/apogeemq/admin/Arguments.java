@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.admin.operation.AttributeChanges;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.admin.output.TypedTime;
+import io.apogeemq.common.config.ByteSize;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.commons.cli.CommandLine;
@@ -58,6 +60,25 @@ public final class Arguments {
                 : List.of();
     }
 
+    /** The names in an option's values, which commas separate. */
+    public List<String> names(String longName) {
+        return all(longName).stream()
+                .flatMap(it -> Stream.of(it.split(",")))
+                .map(String::strip)
+                .filter(it -> !it.isEmpty())
+                .toList();
+    }
+
+    /** One of two or more words. The first is the default. */
+    public String choice(String longName, String... words) {
+        String text = text(longName).orElse(words[0]);
+        if (!List.of(words).contains(text)) {
+            String all = String.join(", ", words).replaceFirst(", (\\w+)$", " or $1");
+            throw new UsageProblem("--" + longName + " '" + text + "' must be " + all);
+        }
+        return text;
+    }
+
     /** The changes of {@code --attributes}, by name with its sign. */
     public Map<String, String> attributeChanges() {
         try {
@@ -77,6 +98,11 @@ public final class Arguments {
     /** An integer within a range, or the default if the option is absent. */
     public int intOr(String longName, int otherwise, int min, int max) {
         return (int) longOr(longName, otherwise, min, max);
+    }
+
+    /** An integer within a range; empty if the option is absent. */
+    public OptionalInt optionalInt(String longName, int min, int max) {
+        return has(longName) ? OptionalInt.of(intOr(longName, min, min, max)) : OptionalInt.empty();
     }
 
     /** An integer within a range, or the default if the option is absent. */
@@ -102,6 +128,19 @@ public final class Arguments {
                         + min
                         + " to "
                         + max);
+    }
+
+    /** A size with an optional unit, or the default if the option is absent. */
+    public long bytesOr(String longName, long otherwise) {
+        if (!has(longName)) {
+            return otherwise;
+        }
+        String text = require(longName);
+        long bytes = ByteSize.parse(text).orElse(0);
+        if (bytes <= 0 || bytes > 1L << 40) {
+            throw new UsageProblem("--" + longName + " '" + text + "' must be a size, e.g. 64m");
+        }
+        return bytes;
     }
 
     /** What {@code now} means in all options. */

@@ -29,12 +29,9 @@ public final class DiagnosisOutput {
 
     /** The value of {@link #languageOption}. */
     public static Locale languageOf(Invocation call) {
-        String name = call.arguments().text("language").orElse("en");
-        return switch (name) {
-            case "en" -> Locale.ENGLISH;
-            case "zh" -> Locale.SIMPLIFIED_CHINESE;
-            default -> throw new UsageProblem("--language '" + name + "' must be en or zh");
-        };
+        return call.arguments().choice("language", "en", "zh").equals("zh")
+                ? Locale.SIMPLIFIED_CHINESE
+                : Locale.ENGLISH;
     }
 
     public static Option languageOption() {

@@ -1,7 +1,6 @@
 package io.apogeemq.admin;
 
 import io.apogeemq.common.config.ByteSize;
-import java.util.OptionalLong;
 import org.apache.commons.cli.Option;
 
 /** The option {@code --rate} of commands that make a broker read its whole log. */
@@ -16,11 +15,6 @@ public final class ReadRate {
     }
 
     public static long bytesPerSecond(Arguments arguments) {
-        String text = arguments.text("rate").orElse(DEFAULT);
-        OptionalLong bytes = ByteSize.parse(text);
-        if (bytes.isEmpty() || bytes.getAsLong() <= 0) {
-            throw new UsageProblem("--rate '" + text + "' must be a size, e.g. 64m");
-        }
-        return bytes.getAsLong();
+        return arguments.bytesOr("rate", ByteSize.parse(DEFAULT).orElseThrow());
     }
 }

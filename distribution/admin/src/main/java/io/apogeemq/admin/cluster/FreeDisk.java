@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Shows who holds log files, and gives their unread messages up. Threads: confined to the main thread. */
 public final class FreeDisk {
@@ -63,7 +62,7 @@ public final class FreeDisk {
 
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
-        var order = new FreeDiskOrder(names(arguments, "topic"), names(arguments, "group"));
+        var order = new FreeDiskOrder(arguments.names("topic"), arguments.names("group"));
         boolean drops = arguments.has("dropUnconsumed") && !arguments.has("dryRun");
         if (drops && order.isEmpty()) {
             throw new UsageProblem(
@@ -104,14 +103,6 @@ public final class FreeDisk {
                     "the messages are given up, but %s still has some of their files, and goes on trying; 'mqadmin freeDisk' shows who holds them"
                             .formatted(String.join(", ", late)));
         }
-    }
-
-    private static List<String> names(Arguments arguments, String option) {
-        return arguments.text(option).stream()
-                .flatMap(it -> Stream.of(it.split(",")))
-                .map(String::strip)
-                .filter(it -> !it.isEmpty())
-                .toList();
     }
 
     private static void requireKnown(

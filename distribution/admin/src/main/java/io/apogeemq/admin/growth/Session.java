@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.common.concurrent.Clock;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -20,12 +19,7 @@ record Session(Brokers brokers, Report report, PlanOptions options, Arguments ar
 
     /** The values of an option, which may be repeated or separated by commas. */
     SortedSet<String> names(String option) {
-        SortedSet<String> names = new TreeSet<>();
-        for (String value : arguments.all(option)) {
-            Arrays.stream(value.split(",", -1)).map(String::trim).forEach(names::add);
-        }
-        names.remove("");
-        return names;
+        return new TreeSet<>(arguments.names(option));
     }
 
     Session withoutRouteWait() {

@@ -54,10 +54,7 @@ public final class TopicExpand {
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
         String topic = arguments.require("topic");
-        OptionalInt queues =
-                arguments.has("queues")
-                        ? OptionalInt.of(arguments.intOr("queues", 0, 1, MAX_QUEUES))
-                        : OptionalInt.empty();
+        OptionalInt queues = arguments.optionalInt("queues", 1, MAX_QUEUES);
         Session session = Session.of(call);
         new PlanCommand(session, NAME, topic, goalText(session, queues))
                 .run(

@@ -4,11 +4,9 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
-import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.commons.cli.Options;
 
 /** Options that select dead letters. Threads: pure functions. */
@@ -46,13 +44,9 @@ final class DeadLetterOptions {
 
     private static DeadLetterFilter filter(
             Arguments arguments, Function<String, OptionalLong> times) {
-        Set<String> ids =
-                Arrays.stream(arguments.text("msgId").orElse("").split(",", -1))
-                        .map(String::trim)
-                        .filter(id -> !id.isEmpty())
-                        .collect(Collectors.toSet());
+
         return new DeadLetterFilter(
-                ids,
+                Set.copyOf(arguments.names("msgId")),
                 arguments.text("msgKey").orElse(""),
                 arguments.text("originTopic").orElse(""),
                 times.apply("beginTimestamp").orElse(0),

@@ -71,7 +71,7 @@ public final class Migrate {
                         from,
                         to,
                         arguments.text("role").map(Migrate::role),
-                        new SettingsCheck(arguments.text("accept").orElse("")),
+                        new SettingsCheck(arguments.names("accept")),
                         arguments.has("discardPops"),
                         progress);
         if (!arguments.has("abort") && !arguments.has("logEnd")) {

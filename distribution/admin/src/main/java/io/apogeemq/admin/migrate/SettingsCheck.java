@@ -3,7 +3,6 @@ package io.apogeemq.admin.migrate;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.SettingValue;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,13 +54,8 @@ final class SettingsCheck {
 
     private final List<String> accepted;
 
-    /** @param acceptedKeys separated by commas */
-    SettingsCheck(String acceptedKeys) {
-        accepted =
-                Arrays.stream(acceptedKeys.split(","))
-                        .map(String::strip)
-                        .filter(key -> !key.isEmpty())
-                        .toList();
+    SettingsCheck(List<String> acceptedKeys) {
+        accepted = acceptedKeys;
         for (String key : accepted) {
             if (!KEYS.contains(key)) {
                 throw new UsageProblem(

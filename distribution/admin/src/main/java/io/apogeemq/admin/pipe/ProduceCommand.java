@@ -90,9 +90,7 @@ public final class ProduceCommand {
         if (arguments.has("messageGroup")) {
             message.messageGroup(arguments.require("messageGroup"));
         }
-        if (arguments.has("priority")) {
-            message.priority(arguments.intOr("priority", 0, 0, Integer.MAX_VALUE));
-        }
+        arguments.optionalInt("priority", 0, Integer.MAX_VALUE).ifPresent(message::priority);
         arguments.text("liteTopic").ifPresent(message::liteTopic);
         arguments
                 .text("delay")

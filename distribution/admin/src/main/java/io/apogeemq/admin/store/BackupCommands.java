@@ -67,10 +67,7 @@ final class BackupCommands {
     private static int runRestore(
             Arguments arguments, StoreLayout layout, PrintStream out, PrintStream err)
             throws IOException {
-        OptionalInt number =
-                arguments.has("backup")
-                        ? OptionalInt.of(arguments.intOr("backup", 1, 1, Integer.MAX_VALUE))
-                        : OptionalInt.empty();
+        OptionalInt number = arguments.optionalInt("backup", 1, Integer.MAX_VALUE);
         OptionalLong until = arguments.plausibleTime("until");
         BackupFolder folder = BackupFolder.existing(Path.of(arguments.require("from")));
         return new Restore(folder, layout, out).run(number, until, !arguments.has("dropUnconsumed"))

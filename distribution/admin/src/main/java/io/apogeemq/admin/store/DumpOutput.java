@@ -1,7 +1,6 @@
 package io.apogeemq.admin.store;
 
 import io.apogeemq.admin.Arguments;
-import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.common.message.RecordDecoder;
@@ -11,6 +10,7 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Selects and prints the records of a dump, as its options say. Threads: the main thread. */
@@ -33,7 +33,8 @@ final class DumpOutput {
         this.from = arguments.time("from").orElse(Long.MIN_VALUE);
         this.to = arguments.time("to").orElse(Long.MAX_VALUE);
         this.left = arguments.longOr("limit", Long.MAX_VALUE, 1, Long.MAX_VALUE);
-        this.form = bodyForm(arguments);
+        String body = arguments.choice("body", "auto", "base64", "none");
+        this.form = MessageJson.BodyForm.valueOf(body.toUpperCase(Locale.ROOT));
     }
 
     boolean wantsMore() {
@@ -78,15 +79,5 @@ final class DumpOutput {
                             + e.getMessage());
             return List.of(record);
         }
-    }
-
-    private static MessageJson.BodyForm bodyForm(Arguments arguments) {
-        String text = arguments.text("body").orElse("auto");
-        return switch (text) {
-            case "auto" -> MessageJson.BodyForm.AUTO;
-            case "base64" -> MessageJson.BodyForm.BASE64;
-            case "none" -> MessageJson.BodyForm.NONE;
-            default -> throw new UsageProblem("--body '" + text + "' must be auto, base64 or none");
-        };
     }
 }

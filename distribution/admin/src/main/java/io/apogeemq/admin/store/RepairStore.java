@@ -42,9 +42,7 @@ final class RepairStore {
         if (call.arguments().has("from")) {
             repairLog(call);
         }
-        Verification before = new Verification(call, false, MAX_PRINTED);
-        Findings findings = before.run(Long.MAX_VALUE / 2);
-        before.printSummary();
+        Findings findings = verify(call);
         if (findings.damages() == 0) {
             out.println("nothing to repair");
             return MqStore.SOUND;
@@ -107,10 +105,11 @@ final class RepairStore {
         try (StoreCall second =
                 new StoreCall(
                         call.arguments(), call.files(), call.layout(), call.out(), call.err())) {
-            Verification after = new Verification(second, false, MAX_PRINTED);
-            long damages = after.run(Long.MAX_VALUE / 2).damages();
-            after.printSummary();
-            return damages == 0 ? MqStore.SOUND : MqStore.DAMAGED;
+            return verify(second).damages() == 0 ? MqStore.SOUND : MqStore.DAMAGED;
         }
+    }
+
+    private static Findings verify(StoreCall call) throws IOException {
+        return new Verification(call, false, MAX_PRINTED).run(Long.MAX_VALUE / 2);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.admin.store;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -12,7 +11,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
-import java.util.OptionalLong;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
@@ -51,7 +49,7 @@ final class StoreCall implements AutoCloseable {
         this.layout = layout;
         this.out = out;
         this.err = err;
-        if (bytesOr(arguments, "queueFileSize", 0) > 1 << 30) {
+        if (arguments.bytesOr("queueFileSize", 0) > 1 << 30) {
             throw new UsageProblem(
                     "--queueFileSize '"
                             + arguments.require("queueFileSize")
@@ -61,8 +59,8 @@ final class StoreCall implements AutoCloseable {
         StoreSizes found = StoreSizes.find(files, layout);
         this.sizes =
                 new StoreSizes(
-                        bytesOr(arguments, "logFileSize", found.logFileBytes()),
-                        (int) bytesOr(arguments, "queueFileSize", found.queueFileBytes()));
+                        arguments.bytesOr("logFileSize", found.logFileBytes()),
+                        (int) arguments.bytesOr("queueFileSize", found.queueFileBytes()));
     }
 
     /** The options that describe an existing store. */
@@ -103,19 +101,6 @@ final class StoreCall implements AutoCloseable {
 
     PrintStream err() {
         return err;
-    }
-
-    /** A size in bytes, with an optional unit. */
-    static long bytesOr(Arguments arguments, String option, long otherwise) {
-        if (!arguments.has(option)) {
-            return otherwise;
-        }
-        String text = arguments.require(option);
-        OptionalLong bytes = ByteSize.parse(text);
-        if (bytes.isEmpty() || bytes.getAsLong() <= 0 || bytes.getAsLong() > 1L << 40) {
-            throw new UsageProblem("--" + option + " '" + text + "' must be a size, e.g. 64m");
-        }
-        return bytes.getAsLong();
     }
 
     /** A configuration that matches the existing files. */

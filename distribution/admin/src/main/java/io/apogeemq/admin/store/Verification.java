@@ -34,7 +34,6 @@ final class Verification {
     private final Set<FindingKind> explained = EnumSet.noneOf(FindingKind.class);
     private final Map<FindingKind, Integer> printed = new TreeMap<>();
     private final Findings findings = new Findings(MAX_KEPT_PER_KIND, this::print);
-    private Progress progress;
 
     /**
      * @param isJson one JSON object per line instead of text
@@ -70,7 +69,7 @@ final class Verification {
                     printProgress(verifier.progress());
                 }
             }
-            progress = verifier.progress();
+            printSummary(verifier.progress());
         }
         return findings;
     }
@@ -123,9 +122,18 @@ final class Verification {
     }
 
     /** Prints a summary. */
-    void printSummary() {
+    private void printSummary(Progress progress) {
         if (isJson) {
-            call.out().println(WireJson.text(new SummaryJson(findings, progress)));
+            JsonBody summary =
+                    json ->
+                            json.beginObject()
+                                    .member("damages", findings.damages())
+                                    .member("logBytes", progress.logBytes())
+                                    .member("notes", findings.notes())
+                                    .member("records", progress.records())
+                                    .member("sound", findings.damages() == 0)
+                                    .endObject();
+            call.out().println(WireJson.text(summary));
             return;
         }
         PrintStream out = call.out();
@@ -166,20 +174,6 @@ final class Verification {
             if (value != Finding.NONE) {
                 json.member(name, value);
             }
-        }
-    }
-
-    /** The summary as JSON. */
-    private record SummaryJson(Findings findings, Progress progress) implements JsonBody {
-        @Override
-        public void write(JsonOut json) {
-            json.beginObject()
-                    .member("damages", findings.damages())
-                    .member("logBytes", progress.logBytes())
-                    .member("notes", findings.notes())
-                    .member("records", progress.records())
-                    .member("sound", findings.damages() == 0)
-                    .endObject();
         }
     }
 }

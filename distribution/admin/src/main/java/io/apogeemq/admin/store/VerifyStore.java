@@ -1,6 +1,6 @@
 package io.apogeemq.admin.store;
 
-import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.Arguments;
 import java.io.IOException;
 
 /** Checks all records and derived files without changing them. Threads: the main thread. */
@@ -24,23 +24,12 @@ final class VerifyStore {
     }
 
     private static int run(StoreCall call) throws IOException {
-        Verification verification = of(call);
-        long damages = verification.run(rate(call)).damages();
-        verification.printSummary();
-        return damages == 0 ? MqStore.SOUND : MqStore.DAMAGED;
-    }
-
-    /** Creates a verification from the options. */
-    private static Verification of(StoreCall call) {
-        String output = call.arguments().text("output").orElse("text");
-        if (!output.equals("text") && !output.equals("json")) {
-            throw new UsageProblem("--output '" + output + "' must be text or json");
-        }
-        int most = call.arguments().intOr("most", DEFAULT_PRINTED, 0, Integer.MAX_VALUE);
-        return new Verification(call, output.equals("json"), most);
-    }
-
-    private static long rate(StoreCall call) {
-        return StoreCall.bytesOr(call.arguments(), "rate", Long.MAX_VALUE / 2);
+        Arguments arguments = call.arguments();
+        boolean isJson = arguments.choice("output", "text", "json").equals("json");
+        int most = arguments.intOr("most", DEFAULT_PRINTED, 0, Integer.MAX_VALUE);
+        long rate = arguments.bytesOr("rate", Long.MAX_VALUE / 2);
+        return new Verification(call, isJson, most).run(rate).damages() == 0
+                ? MqStore.SOUND
+                : MqStore.DAMAGED;
     }
 }
