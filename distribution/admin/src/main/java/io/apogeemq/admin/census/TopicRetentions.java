@@ -37,7 +37,8 @@ public record TopicRetentions(Map<String, Duration> byTopic, Optional<Duration> 
         return new TopicRetentions(Map.copyOf(byTopic), ofBroker);
     }
 
-    private static Duration parse(String text) {
+    /** Reads a value of {@code fileReservedTime}. */
+    public static Duration parse(String text) {
         List<String> words = List.of(SETTING + "=" + text);
         return RetentionKeys.read(BrokerConfigKeys.SCHEMA.resolver().words(words).resolve())
                 .fileReservedTime();

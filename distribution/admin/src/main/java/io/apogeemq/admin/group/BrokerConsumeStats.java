@@ -4,7 +4,6 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.JsonBody;
@@ -64,13 +63,7 @@ public final class BrokerConsumeStats {
                 .column("#Broker Offset", 20, it -> it.progress.brokerOffset())
                 .column("#Consumer Offset", 20, it -> it.progress.consumerOffset())
                 .column("#Diff", 20, it -> it.progress.behind())
-                .column(
-                        "#LastTime",
-                        20,
-                        it ->
-                                it.progress.lastTimestamp() > 0
-                                        ? TimeText.seconds(it.progress.lastTimestamp())
-                                        : "N/A")
+                .column("#LastTime", 20, it -> LagText.date(it.progress.lastTimestamp()))
                 .print(out);
         out.println();
         out.println("Diff Total: " + totalDiff);

@@ -10,7 +10,8 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import java.io.PrintStream;
-import java.util.Locale;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,23 +55,27 @@ public final class GetConsumerConfig {
 
     private static void print(PrintStream out, String broker, SubscriptionGroupConfig config) {
         out.println(RULE + broker + RULE);
-        line(out, "groupName", config.groupName());
-        line(out, "consumeEnable", config.consumeEnable());
-        line(out, "consumeFromMinEnable", config.consumeFromMinEnable());
-        line(out, "consumeBroadcastEnable", config.consumeBroadcastEnable());
-        line(out, "consumeMessageOrderly", config.consumeMessageOrderly());
-        line(out, "retryQueueNums", config.retryQueueNums());
-        line(out, "retryMaxTimes", config.retryMaxTimes());
-        line(out, "groupRetryPolicy", config.groupRetryPolicy().type());
-        line(out, "brokerId", config.brokerId());
-        line(out, "whichBrokerWhenConsumeSlowly", config.whichBrokerWhenConsumeSlowly());
-        line(out, "notifyConsumerIdsChangedEnable", config.notifyConsumerIdsChangedEnable());
-        line(out, "groupSysFlag", config.groupSysFlag());
-        line(out, "consumeTimeoutMinute", config.consumeTimeoutMinute());
-        line(out, "attributes", config.attributes());
+        Map<String, Object> settings = settingsOf(config);
+        settings.put("attributes", config.attributes());
+        settings.forEach((name, value) -> out.println("%-40s=  %s".formatted(name, value)));
     }
 
-    private static void line(PrintStream out, String name, Object value) {
-        out.println(String.format(Locale.ROOT, "%-40s=  %s", name, value));
+    /** The settings without the attributes, in the order of RocketMQ's tool. The caller may change the map. */
+    static Map<String, Object> settingsOf(SubscriptionGroupConfig config) {
+        Map<String, Object> settings = new LinkedHashMap<>();
+        settings.put("groupName", config.groupName());
+        settings.put("consumeEnable", config.consumeEnable());
+        settings.put("consumeFromMinEnable", config.consumeFromMinEnable());
+        settings.put("consumeBroadcastEnable", config.consumeBroadcastEnable());
+        settings.put("consumeMessageOrderly", config.consumeMessageOrderly());
+        settings.put("retryQueueNums", config.retryQueueNums());
+        settings.put("retryMaxTimes", config.retryMaxTimes());
+        settings.put("groupRetryPolicy", config.groupRetryPolicy().type());
+        settings.put("brokerId", config.brokerId());
+        settings.put("whichBrokerWhenConsumeSlowly", config.whichBrokerWhenConsumeSlowly());
+        settings.put("notifyConsumerIdsChangedEnable", config.notifyConsumerIdsChangedEnable());
+        settings.put("groupSysFlag", config.groupSysFlag());
+        settings.put("consumeTimeoutMinute", config.consumeTimeoutMinute());
+        return settings;
     }
 }

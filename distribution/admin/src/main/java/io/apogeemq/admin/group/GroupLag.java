@@ -72,10 +72,7 @@ record GroupLag(
         }
         cells.add(topic.byOffsets(queue).behind());
         cells.add(topic.byOffsets(queue).inFlight());
-        cells.add(
-                progress.lastTimestamp() > 0
-                        ? TimeText.seconds(progress.lastTimestamp())
-                        : LagText.UNKNOWN);
+        cells.add(LagText.date(progress.lastTimestamp()));
         cells.add(LagText.time(queue.lag().oldestAgeMillis()));
         return cells.toArray();
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.group;
 
+import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.common.config.DurationText;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.lag.Lag;
@@ -18,6 +19,11 @@ final class LagText {
 
     static String count(OptionalLong count) {
         return count.isPresent() ? Long.toString(count.getAsLong()) : UNKNOWN;
+    }
+
+    /** A time to the second, if there is one. */
+    static String date(long epochMillis) {
+        return epochMillis > 0 ? TimeText.seconds(epochMillis) : UNKNOWN;
     }
 
     /** {@code 45s}, {@code 12m}, {@code 3h20m}, {@code 2d4h} or {@code never}; rounded down. */

@@ -1,7 +1,6 @@
 package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.MessageQueueJson;
@@ -57,8 +56,11 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
                 .column("#Cached", 8, it -> it.getValue().cachedMsgCount())
                 .column("#Locked", 8, it -> it.getValue().locked())
                 .column("#Dropped", 8, it -> it.getValue().dropped())
-                .column("#Last Pull", 19, it -> time(it.getValue().lastPullTimestamp()))
-                .column("#Last Consume", 19, it -> time(it.getValue().lastConsumeTimestamp()))
+                .column("#Last Pull", 19, it -> LagText.date(it.getValue().lastPullTimestamp()))
+                .column(
+                        "#Last Consume",
+                        19,
+                        it -> LagText.date(it.getValue().lastConsumeTimestamp()))
                 .print(out);
     }
 
@@ -72,10 +74,6 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
                 .column("#ConsumeFailed TPS", 18, it -> decimal(it.getValue().consumeFailedTps()))
                 .column("#ConsumeFailedMsgsInHour", 25, it -> it.getValue().consumeFailedMsgs())
                 .print(out);
-    }
-
-    private static String time(long millis) {
-        return millis <= 0 ? "N/A" : TimeText.seconds(millis);
     }
 
     private static String decimal(double value) {

@@ -164,34 +164,10 @@ public final class UpdateSubGroup {
     }
 
     private static String text(SubscriptionGroupConfig config) {
-        return "SubscriptionGroupConfig{groupName="
-                + config.groupName()
-                + ", consumeEnable="
-                + config.consumeEnable()
-                + ", consumeFromMinEnable="
-                + config.consumeFromMinEnable()
-                + ", consumeBroadcastEnable="
-                + config.consumeBroadcastEnable()
-                + ", consumeMessageOrderly="
-                + config.consumeMessageOrderly()
-                + ", retryQueueNums="
-                + config.retryQueueNums()
-                + ", retryMaxTimes="
-                + config.retryMaxTimes()
-                + ", groupRetryPolicy=GroupRetryPolicy{type="
-                + config.groupRetryPolicy().type()
-                + "}, brokerId="
-                + config.brokerId()
-                + ", whichBrokerWhenConsumeSlowly="
-                + config.whichBrokerWhenConsumeSlowly()
-                + ", notifyConsumerIdsChangedEnable="
-                + config.notifyConsumerIdsChangedEnable()
-                + ", groupSysFlag="
-                + config.groupSysFlag()
-                + ", consumeTimeoutMinute="
-                + config.consumeTimeoutMinute()
-                + ", subscriptionDataSet=null, attributes="
-                + config.attributes()
-                + "}";
+        Map<String, Object> settings = GetConsumerConfig.settingsOf(config);
+        settings.compute("groupRetryPolicy", (name, type) -> "GroupRetryPolicy{type=" + type + "}");
+        settings.put("subscriptionDataSet", "null");
+        settings.put("attributes", config.attributes());
+        return "SubscriptionGroupConfig" + settings;
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.admin.message;
 
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.MessageTrack;
 import io.apogeemq.common.message.MessageExt;
@@ -18,12 +17,11 @@ import java.util.List;
  * The details of a message: its fields, its body, its status in each consumer group, and its state. The labels
  * match RocketMQ's tool, but the body is printed instead of written to a file.
  */
-record MessageReport(
-        LocatedMessage located, String topic, StateReport state, List<MessageTrack> tracks)
+record MessageReport(String topic, StateReport state, List<MessageTrack> tracks)
         implements JsonBody {
 
     /** Looks up the state of each message, and its status in the consumer groups. */
-    static List<MessageReport> of(Invocation call, List<LocatedMessage> messages) {
+    private static List<MessageReport> of(Invocation call, List<LocatedMessage> messages) {
         List<MessageReport> reports = new ArrayList<>();
         for (StateReport state : StateReport.of(call, messages)) {
             LocatedMessage located = state.located();
@@ -36,20 +34,21 @@ record MessageReport(
             // The offsets in an internal topic say nothing about consumers.
             List<MessageTrack> tracks =
                     topic.equals(storedIn) ? call.admin().messages().tracks(located) : List.of();
-            reports.add(new MessageReport(located, topic, state, tracks));
+            reports.add(new MessageReport(topic, state, tracks));
         }
         return reports;
     }
 
-    /** Prints the output of a message query. */
-    static void answer(Invocation call, List<MessageReport> reports, boolean withOffsetId) {
+    /** Prints the messages that a query has found. */
+    static void answer(Invocation call, List<LocatedMessage> messages, boolean withOffsetId) {
+        List<MessageReport> reports = of(call, messages);
         call.answerMembers(
                 json -> json.objects("messages", reports),
                 out -> reports.forEach(report -> report.print(out, withOffsetId)));
     }
 
     private void print(PrintStream out, boolean withOffsetId) {
-        MessageExt message = located.message();
+        MessageExt message = state.located().message();
         if (withOffsetId) {
             line(out, "OffsetID:", message.offsetMsgId());
         }
@@ -66,7 +65,7 @@ record MessageReport(
         line(out, "Store Host:", hostAndPort(message.storeHost()));
         line(out, "System Flag:", message.sysFlag());
         line(out, "Properties:", message.properties().asMap());
-        line(out, "Message Body:", read().shownBody());
+        line(out, "Message Body:", state.read().shownBody());
         out.println();
         out.println();
         if (!topic.equals(message.topic())) {
@@ -95,15 +94,9 @@ record MessageReport(
         return host.getAddress().getHostAddress() + ":" + host.getPort();
     }
 
-    private ReadMessage read() {
-        return new ReadMessage(located.brokerName(), located.message());
-    }
-
     @Override
     public void write(JsonOut out) {
-        out.beginObject();
-        read().writeMembers(out);
-        state.writeMembers(out);
+        state.writeMembers(out.beginObject());
         out.name("tracks").beginArray();
         for (MessageTrack track : tracks) {
             out.beginObject()

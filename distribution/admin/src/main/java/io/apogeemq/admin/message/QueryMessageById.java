@@ -78,18 +78,12 @@ public final class QueryMessageById {
         } else if (isResend) {
             Resend.run(call, found);
         } else {
-            List<LocatedMessage> shown = found.stream().map(charset::converted).toList();
-            MessageReport.answer(call, MessageReport.of(call, shown), true);
+            MessageReport.answer(call, found.stream().map(charset::converted).toList(), true);
         }
     }
 
     /** The message with an offset id, or the newest with a producer-assigned id. */
-    static LocatedMessage find(Invocation call, String topic, String id) {
-        return find(call, topic, id, false);
-    }
-
-    private static LocatedMessage find(
-            Invocation call, String topic, String id, boolean withWaiting) {
+    static LocatedMessage find(Invocation call, String topic, String id, boolean withWaiting) {
         Messages messages = call.admin().messages();
         return MessageId.tryParse(id)
                 .flatMap(

@@ -7,15 +7,13 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
-import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.Messages;
 import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.remoting.json.JsonBody;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Lists the newest messages with a key, in storage order.
@@ -63,22 +61,8 @@ public final class QueryMessageByKey {
                             + " messages with a key; narrow the time range with -b and -e");
         }
         call.answerMembers(
-                json ->
-                        json.member("indexKey", key)
-                                .objects(
-                                        "messages",
-                                        messages.stream().map(QueryMessageByKey::json).toList()),
+                json -> json.member("indexKey", key).objects("messages", messages),
                 out -> print(out, key, messages));
-    }
-
-    private static JsonBody json(StateReport report) {
-        LocatedMessage located = report.located();
-        return out -> {
-            out.beginObject();
-            new ReadMessage(located.brokerName(), located.message()).writeMembers(out);
-            report.writeMembers(out);
-            out.endObject();
-        };
     }
 
     private static KeySearch search(Arguments arguments) {
@@ -104,23 +88,18 @@ public final class QueryMessageByKey {
 
     private static void print(PrintStream out, String key, List<StateReport> messages) {
         boolean hasStates = messages.stream().anyMatch(it -> !it.states().isEmpty());
-        TextTable table =
-                new TextTable()
-                        .column("#Message ID", 50)
-                        .column("#QID", 4)
-                        .column("#Offset", 20)
-                        .column("#IndexKey", 20)
-                        .column(hasStates ? "#State" : "", 0);
-        for (StateReport report : messages) {
-            MessageExt message = report.located().message();
-            boolean isInQueue = message.addressedTopic().equals(message.topic());
-            table.row(
-                    message.msgId(),
-                    isInQueue ? message.queueId() : "-",
-                    isInQueue ? message.queueOffset() : "-",
-                    key,
-                    report.text());
-        }
-        table.print(out);
+        TextTable.of(messages)
+                .column("#Message ID", 50, it -> it.located().message().msgId())
+                .column("#QID", 4, it -> inQueue(it, MessageExt::queueId))
+                .column("#Offset", 20, it -> inQueue(it, MessageExt::queueOffset))
+                .column("#IndexKey", 20, it -> key)
+                .column(hasStates ? "#State" : "", 0, StateReport::text)
+                .print(out);
+    }
+
+    /** A message that waits in an internal topic has no place in its own yet. */
+    private static Object inQueue(StateReport report, Function<MessageExt, Object> place) {
+        MessageExt message = report.located().message();
+        return message.addressedTopic().equals(message.topic()) ? place.apply(message) : "-";
     }
 }

@@ -48,6 +48,6 @@ public final class QueryMessageByOffset {
                                     : "is empty"));
         }
         var found = new LocatedMessage(queue.brokerName(), pulled.messages().get(0));
-        MessageReport.answer(call, MessageReport.of(call, List.of(charset.converted(found))), true);
+        MessageReport.answer(call, List.of(charset.converted(found)), true);
     }
 }

@@ -56,7 +56,7 @@ public final class QueryMessageByUniqueKey {
         if (isDelivery) {
             DirectDelivery.run(call, shown);
         } else {
-            MessageReport.answer(call, MessageReport.of(call, shown), false);
+            MessageReport.answer(call, shown, false);
         }
     }
 }

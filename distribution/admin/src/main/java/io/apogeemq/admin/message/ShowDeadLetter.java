@@ -21,13 +21,7 @@ public final class ShowDeadLetter {
 
     private static void run(Invocation call) {
         String topic = call.admin().deadLetters().topic(call.arguments().require("groupName"));
-        MessageReport.answer(
-                call,
-                MessageReport.of(
-                        call,
-                        List.of(
-                                QueryMessageById.find(
-                                        call, topic, call.arguments().require("msgId")))),
-                true);
+        String id = call.arguments().require("msgId");
+        MessageReport.answer(call, List.of(QueryMessageById.find(call, topic, id, false)), true);
     }
 }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.admin.output.message.RelatedRecords;
 import io.apogeemq.admin.output.message.RelatedRecords.Followed;
 import io.apogeemq.client.admin.BrokerNode;
@@ -12,6 +13,7 @@ import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.Messages;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.query.MessageState;
 import java.time.Duration;
@@ -24,7 +26,7 @@ import java.util.Map;
  * The state of a message as its broker tells it, in the words of the console. RocketMQ's brokers
  * tell none.
  */
-record StateReport(LocatedMessage located, List<MessageState> states) {
+record StateReport(LocatedMessage located, List<MessageState> states) implements JsonBody {
     /** For all messages together. Each search of another set may take seconds. */
     private static final Duration TIME_ELSEWHERE = Duration.ofSeconds(10);
 
@@ -146,8 +148,19 @@ record StateReport(LocatedMessage located, List<MessageState> states) {
         return state.group().isEmpty() ? words : words + " (group " + state.group() + ")";
     }
 
-    /** Adds to the members of a message. */
+    /** The members of the message, and those of its state. */
     void writeMembers(JsonOut out) {
+        read().writeMembers(out);
         out.member("addressedTopic", located.message().addressedTopic()).objects("states", states);
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        writeMembers(out.beginObject());
+        out.endObject();
+    }
+
+    ReadMessage read() {
+        return new ReadMessage(located.brokerName(), located.message());
     }
 }

@@ -4,7 +4,6 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.BoundBody;
@@ -332,12 +331,8 @@ final class ImportPlan {
     private static String beyond(Map<String, Object> defaults, Map<String, Object> own) {
         return own.entrySet().stream()
                 .filter(it -> !it.getValue().equals(defaults.get(it.getKey())))
-                .map(it -> it.getKey() + ": " + shown(it.getValue()))
+                .map(it -> it.getKey() + ": " + it.getValue())
                 .collect(Collectors.joining(", "));
-    }
-
-    private static Object shown(Object value) {
-        return value instanceof GroupRetryPolicy policy ? RetryPolicyText.of(policy) : value;
     }
 
     /** Attributes that the file lacks stay, so they are no difference. */
@@ -348,37 +343,28 @@ final class ImportPlan {
                         it ->
                                 it.getKey()
                                         + ": "
-                                        + shown(before.getOrDefault(it.getKey(), "none"))
+                                        + before.getOrDefault(it.getKey(), "none")
                                         + " -> "
-                                        + shown(it.getValue()))
+                                        + it.getValue())
                 .collect(Collectors.joining(", "));
     }
 
     private static Map<String, Object> settings(TopicConfig topic) {
-        Map<String, Object> settings = new TreeMap<>(topic.attributes());
-        settings.put("order", topic.order());
-        settings.put("perm", topic.perm());
-        settings.put("queues", topic.writeQueueNums());
-        settings.put("topicFilterType", topic.topicFilterType());
-        settings.put("topicSysFlag", topic.topicSysFlag());
-        return settings;
+        return settings(topic, topic.attributes(), Field.OF_TOPICS);
     }
 
     private static Map<String, Object> settings(SubscriptionGroupConfig group) {
-        Map<String, Object> settings = new TreeMap<>(group.attributes());
-        settings.put("brokerId", group.brokerId());
-        settings.put("consumeBroadcastEnable", group.consumeBroadcastEnable());
-        settings.put("consumeEnable", group.consumeEnable());
-        settings.put("consumeFromMinEnable", group.consumeFromMinEnable());
-        settings.put("consumeMessageOrderly", group.consumeMessageOrderly());
-        settings.put("consumeTimeoutMinute", group.consumeTimeoutMinute());
-        settings.put("groupRetryPolicy", group.groupRetryPolicy());
-        settings.put("groupSysFlag", group.groupSysFlag());
-        settings.put("notifyConsumerIdsChangedEnable", group.notifyConsumerIdsChangedEnable());
-        settings.put("retryMaxTimes", group.retryMaxTimes());
-        settings.put("retryQueueNums", group.retryQueueNums());
+        Map<String, Object> settings = settings(group, group.attributes(), Field.OF_GROUPS);
+        settings.put("groupRetryPolicy", settings.remove("retryPolicy")); // its name in an export
         settings.put("subscriptionDataSet", group.subscriptionDataSet());
-        settings.put("whichBrokerWhenConsumeSlowly", group.whichBrokerWhenConsumeSlowly());
+        return settings;
+    }
+
+    private static <C> Map<String, Object> settings(
+            C config, Map<String, String> attributes, List<Field<C>> fields) {
+        Map<String, Object> settings = new TreeMap<>(attributes);
+        fields.forEach(
+                it -> it.getter().apply(config).ifPresent(text -> settings.put(it.name(), text)));
         return settings;
     }
 }

@@ -3,9 +3,8 @@ package io.apogeemq.admin.metadata;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.census.TopicRetentions;
 import io.apogeemq.admin.operation.Placement;
-import io.apogeemq.broker.config.BrokerConfigKeys;
-import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.BrokerNode;
@@ -119,17 +118,11 @@ record ReplicaSet(
                 broker.systemTopics(),
                 Map.copyOf(plans),
                 Placement.takesTopics(admin, address),
-                fileReservedTime(config),
+                TopicRetentions.parse(config.get("fileReservedTime")),
                 !config.getOrDefault("archiveLocation", "").isEmpty(),
                 slaves,
                 config,
                 SettingRows.stored(status));
-    }
-
-    private static Duration fileReservedTime(Map<String, String> config) {
-        List<String> words = List.of("fileReservedTime=" + config.get("fileReservedTime"));
-        return RetentionKeys.read(BrokerConfigKeys.SCHEMA.resolver().words(words).resolve())
-                .fileReservedTime();
     }
 
     /** Whether the user sees only its own topics and groups, and few settings. */

@@ -7,18 +7,16 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.GroupEdit;
-import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.admin.topic.TopicUpdate;
-import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -118,21 +116,15 @@ public final class UpdateLists {
                                                                     group.attributes()))));
                         });
         boolean drops = !wanted.topics().isEmpty() && call.arguments().has("dropUnconsumed");
+        Function<String, Metadata> changes =
+                it -> new Metadata(topics.get(it), groups.get(it), Optional.empty());
         if (!drops) {
-            topics.forEach(
-                    (address, sent) ->
-                            LossChecks.ofUpdate(call.admin(), address, List.copyOf(sent.values())));
+            topics.keySet().forEach(it -> changes.apply(it).requireHarmless(call.admin(), it));
         }
         targets.each(
                 address -> {
                     spread.bringTo(address, call::warn);
-                    BrokerContents broker = call.admin().cluster().contents(address);
-                    if (!topics.get(address).isEmpty()) {
-                        broker.updateTopics(List.copyOf(topics.get(address).values()), drops);
-                    }
-                    if (!groups.get(address).isEmpty()) {
-                        broker.updateGroups(List.copyOf(groups.get(address).values()));
-                    }
+                    changes.apply(address).applyTo(call.admin(), address, Integer.MAX_VALUE, drops);
                     call.line("submit batch of " + noun + " config to " + address + " success.");
                 });
         if (!targets.done().isEmpty()) {

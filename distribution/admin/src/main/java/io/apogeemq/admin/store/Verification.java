@@ -45,7 +45,7 @@ final class Verification {
         this.maxPrinted = maxPrinted;
     }
 
-    /** Verifies the store, reading at most this many bytes per second. */
+    /** Verifies the store, reading at most this many bytes per second, and prints a summary. */
     Findings run(long bytesPerSecond) throws IOException {
         ReadMeter meter = new ReadMeter();
         try (StoreVerifier verifier =
@@ -121,7 +121,6 @@ final class Verification {
         };
     }
 
-    /** Prints a summary. */
     private void printSummary(Progress progress) {
         if (isJson) {
             JsonBody summary =

@@ -16,6 +16,8 @@ import io.apogeemq.remoting.protocol.lite.LiteTopicPage.Channel;
 import io.apogeemq.remoting.protocol.lite.LiteTopicPage.Reader;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 
 /** Lists the lite topics of a parent topic, and shows one of them. Threads: confined to the main thread. */
 public final class ShowLiteTopics {
@@ -135,27 +137,19 @@ public final class ShowLiteTopics {
     }
 
     private static void print(PrintStream out, List<Row> rows) {
-        TextTable table =
-                new TextTable()
-                        .column("#Lite Topic", 32)
-                        .column("#Broker Name", 20)
-                        .column("#Min Offset", 12)
-                        .column("#Max Offset", 12)
-                        .column("#Last Updated", 23)
-                        .column("#Subscribers", 12)
-                        .column("#Largest Lag", 12);
-        for (Row row : rows) {
-            Channel channel = row.channel();
-            table.row(
-                    channel.name(),
-                    row.brokerName(),
-                    channel.minOffset(),
-                    channel.maxOffset(),
-                    TimeText.millis(channel.lastSendMillis()),
-                    channel.readers().stream().mapToInt(it -> it.clientIds().size()).sum(),
-                    channel.readers().stream().mapToLong(Reader::lag).max().orElse(0));
-        }
-        table.print(out);
+        TextTable.of(rows)
+                .column("#Lite Topic", 32, it -> it.channel().name())
+                .column("#Broker Name", 20, Row::brokerName)
+                .column("#Min Offset", 12, it -> it.channel().minOffset())
+                .column("#Max Offset", 12, it -> it.channel().maxOffset())
+                .column("#Last Updated", 23, it -> TimeText.millis(it.channel().lastSendMillis()))
+                .column("#Subscribers", 12, it -> figures(it, of -> of.clientIds().size()).sum())
+                .column("#Largest Lag", 12, it -> figures(it, Reader::lag).max().orElse(0))
+                .print(out);
+    }
+
+    private static LongStream figures(Row row, ToLongFunction<Reader> figure) {
+        return row.channel().readers().stream().mapToLong(figure);
     }
 
     private static void printReaders(PrintStream out, List<Row> rows) {

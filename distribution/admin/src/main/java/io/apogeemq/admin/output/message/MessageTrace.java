@@ -14,10 +14,12 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What clients did with one message: attempts to send it, ends of its transaction, and deliveries.
@@ -26,7 +28,10 @@ import java.util.Map;
  *
  * <p>Threads: confined to one.
  */
-public final class MessageTrace implements JsonBody {
+public final class MessageTrace {
+    private static final Comparator<Entry> BY_TIME =
+            Comparator.comparingLong(it -> it.step().timeMillis());
+
     private final String messageId;
     private final List<Send> sends = new ArrayList<>();
     private final List<TransactionEnd> transactionEnds = new ArrayList<>();
@@ -87,20 +92,29 @@ public final class MessageTrace implements JsonBody {
 
     /** All steps, by time. */
     public List<Step> steps() {
-        List<Step> steps = new ArrayList<>();
-        sends.forEach(it -> steps.add(it.step()));
-        transactionEnds.forEach(it -> steps.add(it.step()));
-        deliveries.values().forEach(it -> steps.add(it.step()));
-        return sorted(steps, Comparator.comparingLong(Step::timeMillis));
+        return Stream.of(sends, transactionEnds, deliveries.values())
+                .<Entry>flatMap(Collection::stream)
+                .sorted(BY_TIME)
+                .map(Entry::step)
+                .toList();
     }
 
     public boolean isEmpty() {
         return sends.isEmpty() && transactionEnds.isEmpty() && deliveries.isEmpty();
     }
 
+    /** A step with all that its trace records say. */
+    private interface Entry extends JsonBody {
+        Step step();
+
+        /** The fifth column of its table. */
+        Object detail();
+    }
+
     /** An attempt to send the message. */
-    private record Send(String clientHost, Sent sent) implements JsonBody {
-        Step step() {
+    private record Send(String clientHost, Sent sent) implements Entry {
+        @Override
+        public Step step() {
             return new Step(
                     "send",
                     sent.timeMillis(),
@@ -108,6 +122,11 @@ public final class MessageTrace implements JsonBody {
                     clientHost,
                     sent.costMillis(),
                     status());
+        }
+
+        @Override
+        public Object detail() {
+            return sent.costMillis() + "ms";
         }
 
         String status() {
@@ -132,10 +151,16 @@ public final class MessageTrace implements JsonBody {
     }
 
     /** A commit or rollback, or an answer that the outcome is not known yet. */
-    private record TransactionEnd(String clientHost, TransactionEnded end) implements JsonBody {
-        Step step() {
+    private record TransactionEnd(String clientHost, TransactionEnded end) implements Entry {
+        @Override
+        public Step step() {
             return new Step(
                     "transaction", end.timeMillis(), end.group(), clientHost, -1, end.state());
+        }
+
+        @Override
+        public Object detail() {
+            return end.afterCheck();
         }
 
         @Override
@@ -165,7 +190,7 @@ public final class MessageTrace implements JsonBody {
             long costMillis,
             int reconsumeTimes,
             String result)
-            implements JsonBody {
+            implements Entry {
         private static final String RUNNING = "RUNNING";
 
         static Delivery begun(String clientHost, Delivered begin) {
@@ -212,11 +237,13 @@ public final class MessageTrace implements JsonBody {
             return result.equals(TraceRecord.Result.SUCCESS.name()) ? "success" : "failed";
         }
 
-        Step step() {
+        @Override
+        public Step step() {
             return new Step("delivery", timeMillis, group, clientHost, costMillis, status());
         }
 
-        String cost() {
+        @Override
+        public Object detail() {
             return isRunning() ? "-" : costMillis + "ms";
         }
 
@@ -235,92 +262,44 @@ public final class MessageTrace implements JsonBody {
         }
     }
 
-    private List<Send> sendsInOrder() {
-        return sorted(sends, Comparator.comparingLong(it -> it.sent().timeMillis()));
-    }
-
-    private List<TransactionEnd> transactionEndsInOrder() {
-        return sorted(transactionEnds, Comparator.comparingLong(it -> it.end().timeMillis()));
-    }
-
-    private List<Delivery> deliveriesInOrder() {
-        return sorted(deliveries.values(), Comparator.comparingLong(Delivery::timeMillis));
-    }
-
-    private static <T> List<T> sorted(Iterable<T> steps, Comparator<T> order) {
-        List<T> sorted = new ArrayList<>();
-        steps.forEach(sorted::add);
-        sorted.sort(order);
-        return sorted;
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        writeMembers(out.beginObject());
-        out.endObject();
+    private static List<Entry> byTime(Collection<? extends Entry> entries) {
+        return List.copyOf(entries.stream().sorted(BY_TIME).toList());
     }
 
     public void writeMembers(JsonOut out) {
-        out.objects("deliveries", deliveriesInOrder())
+        out.objects("deliveries", byTime(deliveries.values()))
                 .member("msgId", messageId)
-                .objects("sends", sendsInOrder())
-                .objects("transactionEnds", transactionEndsInOrder());
+                .objects("sends", byTime(sends))
+                .objects("transactionEnds", byTime(transactionEnds));
     }
 
     public void print(PrintStream out) {
-        if (!sends.isEmpty()) {
-            TextTable table = table("#ProducerGroup", "#SendTime", "#CostTimes", "#Status");
-            for (Send send : sendsInOrder()) {
-                Sent sent = send.sent();
-                table.row(
-                        "Pub",
-                        sent.group(),
-                        send.clientHost(),
-                        TimeText.seconds(sent.timeMillis()),
-                        sent.costMillis() + "ms",
-                        send.status());
-            }
-            table.print(out);
-            out.println();
-        }
-        if (!transactionEnds.isEmpty()) {
-            TextTable table = table("#ProducerGroup", "#EndTime", "#AfterCheck", "#State");
-            for (TransactionEnd ended : transactionEndsInOrder()) {
-                TransactionEnded end = ended.end();
-                table.row(
-                        "End",
-                        end.group(),
-                        ended.clientHost(),
-                        TimeText.seconds(end.timeMillis()),
-                        end.afterCheck(),
-                        end.state());
-            }
-            table.print(out);
-            out.println();
-        }
-        if (!deliveries.isEmpty()) {
-            TextTable table = table("#ConsumerGroup", "#ConsumerTime", "#CostTimes", "#Status");
-            for (Delivery delivery : deliveriesInOrder()) {
-                table.row(
-                        "Sub",
-                        delivery.group(),
-                        delivery.clientHost(),
-                        TimeText.seconds(delivery.timeMillis()),
-                        delivery.cost(),
-                        delivery.status());
-            }
-            table.print(out);
-            out.println();
-        }
+        print(out, "Pub", sends, "#ProducerGroup", "#SendTime", "#CostTimes", "#Status");
+        print(out, "End", transactionEnds, "#ProducerGroup", "#EndTime", "#AfterCheck", "#State");
+        print(
+                out,
+                "Sub",
+                deliveries.values(),
+                "#ConsumerGroup",
+                "#ConsumerTime",
+                "#CostTimes",
+                "#Status");
     }
 
-    private static TextTable table(String group, String time, String fifth, String last) {
-        return new TextTable()
-                .column("#Type", 10)
-                .column(group, 20)
-                .column("#ClientHost", 20)
-                .column(time, 20)
-                .column(fifth, 10)
-                .column(last, 10);
+    /** @param heads of the columns for the group, the time, the detail and the status */
+    private static void print(
+            PrintStream out, String type, Collection<? extends Entry> entries, String... heads) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        TextTable.of(byTime(entries))
+                .column("#Type", 10, it -> type)
+                .column(heads[0], 20, it -> it.step().group())
+                .column("#ClientHost", 20, it -> it.step().clientHost())
+                .column(heads[1], 20, it -> TimeText.seconds(it.step().timeMillis()))
+                .column(heads[2], 10, Entry::detail)
+                .column(heads[3], 10, it -> it.step().status())
+                .print(out);
+        out.println();
     }
 }
