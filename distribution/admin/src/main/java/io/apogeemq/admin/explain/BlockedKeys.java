@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.HeldKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -37,6 +38,7 @@ final class BlockedKeys implements Check {
     }
 
     private static Finding.Builder finding(GroupFacts group, BrokerView broker, HeldKey held) {
+        var queue = new MessageQueue(held.topic(), broker.node().brokerName(), held.queueId());
         return Finding.of(
                         Kind.BLOCKED_KEY,
                         held.isLookAheadFull() ? Severity.CRITICAL : Severity.WARNING,
@@ -54,15 +56,6 @@ final class BlockedKeys implements Check {
                 .millis("heldMillis", held.heldMillis())
                 .count("attempts", held.attempts())
                 .count("waiting", held.waiting())
-                .command(
-                        "queryMsgByOffset",
-                        "-t",
-                        held.topic(),
-                        "-b",
-                        broker.node().brokerName(),
-                        "-i",
-                        Integer.toString(held.queueId()),
-                        "-o",
-                        Long.toString(held.queueOffset()));
+                .command(BlockedQueues.onMessage(queue, held.queueOffset(), "queryMsgByOffset"));
     }
 }

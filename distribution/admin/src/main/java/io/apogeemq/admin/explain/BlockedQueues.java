@@ -8,6 +8,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Messages that a member has taken and does not finish. */
 final class BlockedQueues implements Check {
@@ -46,20 +47,9 @@ final class BlockedQueues implements Check {
     }
 
     private static Finding.Builder skippable(GroupFacts group, StalledQueue blocked) {
-        MessageQueue queue = blocked.queue();
+        long offset = blocked.holder().orElseThrow().queueOffset();
         return finding(group, blocked)
-                .alternative(
-                        "skipMessage",
-                        "-g",
-                        group.name(),
-                        "-t",
-                        queue.topic(),
-                        "-b",
-                        queue.brokerName(),
-                        "-i",
-                        Integer.toString(queue.queueId()),
-                        "-o",
-                        Long.toString(blocked.holder().orElseThrow().queueOffset()));
+                .alternative(onMessage(blocked.queue(), offset, "skipMessage", "-g", group.name()));
     }
 
     private static Finding.Builder leased(GroupFacts group, StalledQueue blocked) {
@@ -74,16 +64,22 @@ final class BlockedQueues implements Check {
                 .position("queueOffset", offset)
                 .millis("stalledMillis", blocked.stall().millis())
                 .count("behind", blocked.behind())
-                .command(
-                        "queryMsgByOffset",
+                .command(onMessage(queue, offset, "queryMsgByOffset"));
+    }
+
+    /** Completes a command with the options that name a message by its place. */
+    static String[] onMessage(MessageQueue queue, long offset, String... command) {
+        Stream<Object> place =
+                Stream.of(
                         "-t",
                         queue.topic(),
                         "-b",
                         queue.brokerName(),
                         "-i",
-                        Integer.toString(queue.queueId()),
+                        queue.queueId(),
                         "-o",
-                        Long.toString(offset));
+                        offset);
+        return Stream.concat(Stream.of(command), place.map(String::valueOf)).toArray(String[]::new);
     }
 
     private static Finding.Builder wholeMember(GroupFacts group, List<StalledQueue> queues) {

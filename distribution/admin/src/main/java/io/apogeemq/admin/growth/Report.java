@@ -125,14 +125,6 @@ public final class Report {
         return result.get();
     }
 
-    /** Gives clients time to fetch a route, which no server can observe. */
-    public void awaitRoutes(Duration routeWait) {
-        if (!routeWait.isZero()) {
-            say("  waiting " + TimeLeft.words(routeWait) + " for clients to fetch the route");
-            sleep(routeWait);
-        }
-    }
-
     /**
      * Prints the result.
      *

@@ -35,8 +35,12 @@ record Session(Brokers brokers, Report report, PlanOptions options, Arguments ar
         return TimeLeft.words(options.routeWait());
     }
 
+    /** Gives clients time to fetch a route, which no server can observe. */
     void awaitRoutes() {
-        report.awaitRoutes(options.routeWait());
+        if (!options.routeWait().isZero()) {
+            report.say("  waiting " + routeWaitWords() + " for clients to fetch the route");
+            report.sleep(options.routeWait());
+        }
     }
 
     /** Lets sends that are under way arrive. An operator who shortens the wait for routes shortens this too. */

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.PolicyType;
@@ -8,11 +9,9 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +58,7 @@ final class UserPlan {
                         .collect(Collectors.toMap(UserInfo::username, it -> it));
         Function<String, List<Rule>> rulesOf =
                 declared.size() > FEW_USERS
-                        ? allRules(users, address)
+                        ? BrokerUsers.rulesAt(users, address)
                         : name -> users.rules(address, name);
         for (DeclaredUser user :
                 declared.stream()
@@ -86,13 +85,6 @@ final class UserPlan {
                 steps.clear();
             }
         }
-    }
-
-    /** The rules of each user of a broker, from one request. */
-    static Function<String, List<Rule>> allRules(Users users, String address) {
-        Map<String, AclInfo> acls = new HashMap<>();
-        users.acls(address, "", "").forEach(it -> acls.put(it.username(), it));
-        return name -> acls.containsKey(name) ? acls.get(name).rules() : List.of();
     }
 
     List<ImportPlan.Change> changes() {

@@ -2,6 +2,7 @@ package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.census.Census;
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.broker.config.SetKeys;
@@ -227,7 +228,7 @@ final class YamlExport {
     /** Without those that a broker's own files define. */
     private Map<String, Object> usersAt(String address) {
         Map<String, Object> users = new TreeMap<>();
-        var rulesOf = UserPlan.allRules(call.admin().users(), address);
+        var rulesOf = BrokerUsers.rulesAt(call.admin().users(), address);
         for (UserInfo user : call.admin().users().list(address, "")) {
             if (user.source().isEmpty()) {
                 Map<String, Object> members = new LinkedHashMap<>();

@@ -5,6 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.MixedCluster;
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
@@ -17,7 +18,6 @@ import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,23 +171,13 @@ public final class CloseCheck {
         Map<User, List<String>> sets = new LinkedHashMap<>();
         for (String set : MixedCluster.of(call).nodeSets()) {
             String master = call.admin().cluster().master(set).address();
-            Map<String, List<String>> rules = new HashMap<>();
-            users.acls(master, "", "")
-                    .forEach(
-                            it ->
-                                    rules.put(
-                                            it.username(),
-                                            it.rules().stream()
-                                                    .map(Rule::toString)
-                                                    .sorted()
-                                                    .toList()));
+            var rulesOf = BrokerUsers.rulesAt(users, master);
             for (UserInfo it : users.list(master, "")) {
+                List<String> rules =
+                        rulesOf.apply(it.username()).stream().map(Rule::toString).sorted().toList();
                 var user =
                         new User(
-                                it.username(),
-                                it.isSuper() ? "Super" : "Normal",
-                                rules.getOrDefault(it.username(), List.of()),
-                                List.of());
+                                it.username(), it.isSuper() ? "Super" : "Normal", rules, List.of());
                 sets.computeIfAbsent(user, any -> new ArrayList<>()).add(set);
             }
         }

@@ -3,11 +3,13 @@ package io.apogeemq.admin.operation;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Who can sign in at one broker, and with which rights. No broker tells passwords, so they are not part of this. Immutable. */
@@ -22,18 +24,23 @@ public final class BrokerUsers {
 
     /** Only a super user may ask. */
     public static BrokerUsers ask(Users users, String address) {
-        Map<String, Set<Rule>> rules = new HashMap<>();
-        users.acls(address, "", "")
-                .forEach(acl -> rules.put(acl.username(), Set.copyOf(acl.rules())));
+        Function<String, List<Rule>> rulesOf = rulesAt(users, address);
         Map<String, Rights> byName = new HashMap<>();
         for (UserInfo user : users.list(address, "")) {
             if (!user.isLocked() && !user.userStatus().equalsIgnoreCase(UserInfo.DISABLED)) {
                 boolean isSuper = user.userType().equalsIgnoreCase(UserType.SUPER.toString());
-                Set<Rule> own = isSuper ? Set.of() : rules.getOrDefault(user.username(), Set.of());
+                Set<Rule> own = isSuper ? Set.of() : Set.copyOf(rulesOf.apply(user.username()));
                 byName.put(user.username(), new Rights(isSuper, own));
             }
         }
         return new BrokerUsers(byName);
+    }
+
+    /** Fetches the rules of all users in one request. */
+    public static Function<String, List<Rule>> rulesAt(Users users, String address) {
+        Map<String, AclInfo> acls = new HashMap<>();
+        users.acls(address, "", "").forEach(it -> acls.put(it.username(), it));
+        return name -> acls.containsKey(name) ? acls.get(name).rules() : List.of();
     }
 
     public int count() {

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.operation;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.topic.Deduplication;
 import io.apogeemq.common.topic.QueuePermission;
@@ -66,6 +67,14 @@ public final class Placement {
                 .sorted(Comparator.comparing(set -> rank(topic, set)))
                 .limit(count)
                 .toList();
+    }
+
+    /** The master for a new topic that needs one replica set; empty if none takes topics. */
+    public static Optional<BrokerNode> chooseOne(
+            AdminClient admin, String topic, List<BrokerNode> masters) {
+        return masters.stream()
+                .filter(it -> takesTopics(admin, it.address()))
+                .min(Comparator.comparing(it -> rank(topic, it.brokerName())));
     }
 
     private static UUID rank(String topic, String set) {

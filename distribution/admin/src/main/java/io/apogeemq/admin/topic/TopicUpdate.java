@@ -140,17 +140,13 @@ public record TopicUpdate(
         if (addresses.size() == 1 || !needsOneSet) {
             return addresses;
         }
-        Map<String, String> open = new LinkedHashMap<>();
-        masters(call, addresses).stream()
-                .filter(it -> Placement.takesTopics(call.admin(), it.address()))
-                .forEach(it -> open.put(it.brokerName(), it.address()));
-        if (open.isEmpty()) {
+        Optional<BrokerNode> chosen =
+                Placement.chooseOne(call.admin(), fresh.topicName(), masters(call, addresses));
+        if (chosen.isEmpty()) {
             throw new CommandFailed(
                     "no replica set takes new topics: all are drained, or closed by brokerPermission");
         }
-        return Placement.choose(fresh.topicName(), open.keySet(), 1).stream()
-                .map(open::get)
-                .toList();
+        return List.of(chosen.get().address());
     }
 
     private TopicConfig edited(Invocation call, TopicConfig old, boolean isNew) {

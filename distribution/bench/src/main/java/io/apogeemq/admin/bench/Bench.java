@@ -177,10 +177,7 @@ final class Bench {
         long[][] from = target.maxOffsets();
         Meter stored = new Meter();
         long requests = (options.messages() + STORED_AT_ONCE - 1) / STORED_AT_ONCE;
-        try (RawProduce fill = new RawProduce(options, target.brokers(), stored, requests)) {
-            fill.start();
-            await(fill, stored, "storing");
-        }
+        send(target, stored, requests, null, "storing");
         if (stored.failures() > 0) {
             throw new CommandFailed("can't store the messages to drain: " + stored.firstFailure());
         }
@@ -221,11 +218,7 @@ final class Bench {
             DueTimes dueTimes = new DueTimes(options);
             long messages = (long) options.ratePerSecond() * options.duration().toSeconds();
             Meter sent = new Meter();
-            try (RawProduce sends =
-                    new RawProduce(options, target.brokers(), sent, messages, dueTimes)) {
-                sends.start();
-                await(sends, sent, "sending");
-            }
+            send(target, sent, messages, dueTimes, "sending");
             if (sent.failures() > 0 || System.currentTimeMillis() >= dueTimes.firstMillis()) {
                 throw new CommandFailed(
                         "only "
@@ -247,12 +240,20 @@ final class Bench {
 
     private void sendAndAwaitDelivery(BenchTarget target, Meter meter) throws IOException {
         long[][] before = target.maxOffsets();
-        try (RawProduce sends =
-                new RawProduce(options, target.brokers(), meter, options.messages())) {
-            sends.start();
-            await(sends, meter, "sending");
-        }
+        send(target, meter, options.messages(), null, "sending");
         awaitVisible(target, before, meter.total());
+    }
+
+    /** @param dueTimes null if the messages have none */
+    private void send(
+            BenchTarget target, Meter meter, long requests, DueTimes dueTimes, String what)
+            throws IOException {
+        List<String> topics = List.of(options.topic());
+        try (var sends =
+                new RawProduce(options, target.brokers(), meter, topics, requests, dueTimes)) {
+            sends.start();
+            await(sends, meter, what);
+        }
     }
 
     /** Drains the same messages repeatedly during the warm-up, without measuring. */

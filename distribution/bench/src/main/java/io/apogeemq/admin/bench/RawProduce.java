@@ -51,22 +51,8 @@ final class RawProduce implements LoadRun {
         this(options, brokers, meter, topics, Long.MAX_VALUE, null);
     }
 
-    /** Sends {@code requests} requests. */
-    RawProduce(BenchOptions options, List<InetSocketAddress> brokers, Meter meter, long requests) {
-        this(options, brokers, meter, requests, null);
-    }
-
-    /** Sends as many messages with these delivery times, as fast as it can. */
+    /** Sends so many requests. If they have delivery times, it sends them as fast as it can. */
     RawProduce(
-            BenchOptions options,
-            List<InetSocketAddress> brokers,
-            Meter meter,
-            long requests,
-            DueTimes dueTimes) {
-        this(options, brokers, meter, List.of(options.topic()), requests, dueTimes);
-    }
-
-    private RawProduce(
             BenchOptions options,
             List<InetSocketAddress> brokers,
             Meter meter,

@@ -60,10 +60,7 @@ public record Broker(
 
         static Load of(BrokerRow row) {
             boolean isOurs = row.status().containsKey(StatusKeys.STORE_STATE);
-            double disk =
-                    row.text("commitLogDiskRatio").isEmpty()
-                            ? -1
-                            : row.decimal("commitLogDiskRatio");
+
             return new Load(
                     isOurs ? "ApogeeMQ" : "RocketMQ",
                     row.text("brokerVersionDesc").replaceFirst("^V", "").replace('_', '.'),
@@ -71,7 +68,7 @@ public record Broker(
                     row.number("bootTimestamp"),
                     row.inRateOfMinute(),
                     row.outRateOfMinute(),
-                    disk < 0 ? OptionalDouble.empty() : OptionalDouble.of(disk),
+                    row.diskRatio(),
                     row.number("commitLogMaxOffset")
                             - Math.max(0, row.number("commitLogMinOffset")),
                     Math.max(0, row.number("earliestMessageTimeStamp")));

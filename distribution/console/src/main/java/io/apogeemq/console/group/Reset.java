@@ -9,6 +9,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.console.group.ResetPages.Moves;
 import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
@@ -39,9 +40,6 @@ final class Reset {
     private final String topic;
     private final Lineup masters;
 
-    /** What a reset does, and which brokers it leaves out. */
-    record Outcome(List<OffsetMove> moves, List<String> problems) {}
-
     Reset(AdminClient admin, Roster roster, String group, String topic) {
         this.reset = new GroupReset(admin);
         this.group = group;
@@ -50,11 +48,12 @@ final class Reset {
     }
 
     /** What a reset to this time would do now. */
-    Outcome preview(long millis) {
+    Moves preview(long millis) {
         var header =
                 new ResetOffsetRequestHeader(topic, group, ALL_QUEUES, NO_OFFSET, millis, true);
         var answers = masters.ask(it -> reset.preview(it.address(), header)).requireAny();
-        return new Outcome(
+        return Moves.of(
+                topic,
                 answers.values().stream()
                         .flatMap(List::stream)
                         .sorted(Comparator.comparing(OffsetMove::queue))
@@ -74,7 +73,7 @@ final class Reset {
      *
      * @param isPartAccepted whether brokers of the topic may be left out
      */
-    Outcome apply(String plan, boolean isPartAccepted) {
+    Moves apply(String plan, boolean isPartAccepted) {
         SortedMap<MessageQueue, Long> targets = parse(plan);
         targets.forEach((queue, offset) -> reset.preview(master(queue), header(queue, offset)));
         List<String> leftOut = new ArrayList<>(masters.wholeUnless(isPartAccepted).missing());
@@ -101,7 +100,7 @@ final class Reset {
                     "%d of %d queues were reset, then: %s; send the same plan again to finish"
                             .formatted(done.size(), targets.size(), e.getMessage()));
         }
-        return new Outcome(done, leftOut);
+        return Moves.of(topic, done, leftOut);
     }
 
     private ResetOffsetRequestHeader header(MessageQueue queue, long offset) {

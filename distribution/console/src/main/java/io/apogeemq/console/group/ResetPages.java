@@ -57,8 +57,7 @@ public final class ResetPages {
             @Doc("Post it to move the group to exactly these offsets") String plan,
             @Doc("Why brokers are left out") List<String> problems) {
 
-        private static Moves of(String topic, Reset.Outcome outcome) {
-            List<OffsetMove> moves = outcome.moves();
+        static Moves of(String topic, List<OffsetMove> moves, List<String> problems) {
             return new Moves(
                     topic,
                     moves.stream()
@@ -75,7 +74,7 @@ public final class ResetPages {
                     moves.stream().mapToLong(it -> it.skipped().orElse(0)).sum(),
                     moves.stream().mapToLong(it -> it.repeated().orElse(0)).sum(),
                     Reset.plan(moves),
-                    outcome.problems());
+                    problems);
         }
     }
 
@@ -127,14 +126,12 @@ public final class ResetPages {
                     case EARLIEST -> 0;
                     case LATEST -> GroupReset.TO_THE_END;
                 };
-        return Moves.of(topic, new Reset(admin, roster, query.group(), topic).preview(millis));
+        return new Reset(admin, roster, query.group(), topic).preview(millis);
     }
 
     private Moves reset(Call call, Order order) {
         roster.recount(order.partial());
-        return Moves.of(
-                order.topic(),
-                new Reset(admin, roster, order.group(), order.topic())
-                        .apply(order.plan(), order.partial()));
+        return new Reset(admin, roster, order.group(), order.topic())
+                .apply(order.plan(), order.partial());
     }
 }

@@ -8,6 +8,7 @@ import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Policy;
@@ -75,7 +76,7 @@ public final class Entrance implements Handler, AutoCloseable {
     private final CompletableFuture<Void> firstReview = new CompletableFuture<>();
     private volatile boolean knowsWhoMayEnter; // written by: console-review
     private final ScheduledExecutorService reviews =
-            Executors.newSingleThreadScheduledExecutor(Entrance::reviewThread);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("console-review"));
 
     /**
      * Starts asking the cluster whether it wants a sign-in.
@@ -357,11 +358,5 @@ public final class Entrance implements Handler, AutoCloseable {
             sessions.endAll(desk);
         }
         return now;
-    }
-
-    private static Thread reviewThread(Runnable task) {
-        var thread = new Thread(task, "console-review");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -128,7 +128,10 @@ public final class TopicChanges {
         Lineup masters = Changes.inCluster(call, all, wanted.cluster());
         if (wanted.replicaSets() == ReplicaSets.ONE
                 || (wanted.replicaSets() == ReplicaSets.AUTO && Placement.needsOneSet(typed))) {
-            masters = oneOf(call, masters, wanted.topic());
+            BrokerNode chosen =
+                    Placement.chooseOne(admin, wanted.topic(), masters.brokers())
+                            .orElseThrow(() -> new HttpError(503, call.ui().t("topic.noOpenSet")));
+            masters = masters.where(chosen::equals);
         }
         int queues = wanted.queues().orElse(Placement.queuesOnEach(masters.brokers().size()));
         TopicConfig config = typed.withQueueNums(queues, queues);
@@ -150,19 +153,6 @@ public final class TopicChanges {
                         OptionalDouble.of(0));
         directory.amend(it -> it.with(created));
         return new Changed(wanted.topic(), change.addresses(), all.missing());
-    }
-
-    private Lineup oneOf(Call call, Lineup masters, String topic) {
-        List<String> open =
-                masters.brokers().stream()
-                        .filter(it -> Placement.takesTopics(admin, it.address()))
-                        .map(BrokerNode::brokerName)
-                        .toList();
-        if (open.isEmpty()) {
-            throw new HttpError(503, call.ui().t("topic.noOpenSet"));
-        }
-        List<String> chosen = Placement.choose(topic, open, 1);
-        return masters.where(it -> chosen.contains(it.brokerName()));
     }
 
     private Changed delete(Call call, Deletion wanted) {

@@ -1,11 +1,11 @@
 package io.apogeemq.console.user;
 
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.admin.operation.OldPasswordUse;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Resource;
-import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.PageOnly;
@@ -21,7 +21,6 @@ import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.user.AccessExplanation;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,12 +140,9 @@ public final class UserPages {
     }
 
     private List<Account> accounts(BrokerNode broker) {
-        Map<String, List<Rule>> rules = new HashMap<>();
-        admin.users()
-                .acls(broker.address(), "", "")
-                .forEach(acl -> rules.put(acl.username(), acl.rules()));
+        var rulesOf = BrokerUsers.rulesAt(admin.users(), broker.address());
         return admin.users().list(broker.address(), "").stream()
-                .map(it -> Account.of(it, rules.getOrDefault(it.username(), List.of())))
+                .map(it -> Account.of(it, rulesOf.apply(it.username())))
                 .toList();
     }
 
