@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.admin.operation.AttributeChanges;
+import io.apogeemq.admin.output.StrictText;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.admin.output.TypedTime;
 import io.apogeemq.common.config.ByteSize;
@@ -51,6 +52,18 @@ public final class Arguments {
     /** The value of an option, untrimmed. */
     public Optional<String> exactText(String longName) {
         return Optional.ofNullable(line.getOptionValue(longName));
+    }
+
+    /** Refuses values that the JVM, which decodes them by the locale, has changed in silence. */
+    public void requireDecoded() {
+        for (Option option : line.getOptions()) {
+            if (option.getValuesList().stream()
+                    .anyMatch(it -> it.indexOf(StrictText.REPLACEMENT) >= 0)) {
+                throw new UsageProblem(
+                        "--%s has characters that this locale can't read; set LC_ALL to a UTF-8 locale that 'locale -a' lists"
+                                .formatted(option.getLongOpt()));
+            }
+        }
     }
 
     /** The trimmed values of a {@link OptionTexts#repeatable} option, in their order. */

@@ -207,7 +207,7 @@ public final class Console implements AutoCloseable {
                         it -> it.millis().size(),
                         payer);
         new TopicListPage(all, topics, retentions);
-        all.script("edit.js");
+        all.asset("edit.js");
         new TopicEdits(all, admin, roster);
         new TopicChanges(all, admin, roster, topics);
         new TopicPages(all, admin, roster, topics, groups, retentions);

@@ -31,10 +31,10 @@ final class MessagingPages {
     static void declare(
             Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> groups) {
         List.of("message", "group", "deadletter", "pending", "change").forEach(site::texts);
-        site.stylesheet("messaging.css");
-        site.script("tail.js");
-        site.script("expand.js");
-        site.script("selection.js");
+        site.asset("messaging.css");
+        site.asset("tail.js");
+        site.asset("expand.js");
+        site.asset("selection.js");
 
         var finder = new MessageFinder(admin, roster);
         new SearchPages(site, finder);

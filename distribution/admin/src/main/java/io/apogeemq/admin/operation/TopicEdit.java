@@ -44,17 +44,8 @@ public final class TopicEdit {
      * Returns the settings before the change.
      *
      * @param attributes those to change; an empty value removes one
+     * @param dropUnconsumed whether the change may hide or drop unconsumed messages
      */
-    public static TopicConfig apply(
-            AdminClient admin,
-            String address,
-            String topic,
-            UnaryOperator<TopicConfig> edit,
-            Map<String, String> attributes) {
-        return apply(admin, address, topic, edit, attributes, false);
-    }
-
-    /** @param dropUnconsumed whether the change may hide or drop unconsumed messages */
     public static TopicConfig apply(
             AdminClient admin,
             String address,

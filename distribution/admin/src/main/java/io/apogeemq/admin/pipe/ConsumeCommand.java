@@ -46,7 +46,7 @@ public final class ConsumeCommand {
 
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
-        StrictText.requireDecoded(arguments);
+        arguments.requireDecoded();
         var printer = new MessagePrinter(call);
         var tail = new TopicTail(call, MessageSelection.of(arguments), printer);
         try {

@@ -2,6 +2,7 @@ package io.apogeemq.admin.pipe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apogeemq.admin.output.StrictText;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;

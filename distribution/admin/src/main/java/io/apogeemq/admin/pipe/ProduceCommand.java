@@ -38,7 +38,7 @@ public final class ProduceCommand {
 
     private ProduceCommand(Invocation call) {
         Arguments arguments = call.arguments();
-        StrictText.requireDecoded(arguments);
+        arguments.requireDecoded();
         this.call = call;
         this.topic = arguments.require("topic");
         this.format =

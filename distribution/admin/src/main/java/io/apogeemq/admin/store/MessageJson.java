@@ -1,13 +1,12 @@
 package io.apogeemq.admin.store;
 
+import io.apogeemq.admin.output.StrictText;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -50,20 +49,15 @@ record MessageJson(MessageExt message, BodyForm form) implements JsonBody {
         if (form == BodyForm.NONE) {
             return;
         }
-        if (form == BodyForm.AUTO && !message.isCompressed()) {
-            try {
-                json.member(
-                        "body",
-                        StandardCharsets.UTF_8
-                                .newDecoder()
-                                .decode(ByteBuffer.wrap(message.body()))
-                                .toString());
-                return;
-            } catch (CharacterCodingException e) {
-                // not text: written as base64 below
-            }
+        Optional<String> text =
+                form == BodyForm.AUTO && !message.isCompressed()
+                        ? StrictText.decode(message.body())
+                        : Optional.empty();
+        if (text.isPresent()) {
+            json.member("body", text.get());
+        } else {
+            json.member("bodyBase64", Base64.getEncoder().encodeToString(message.body()));
         }
-        json.member("bodyBase64", Base64.getEncoder().encodeToString(message.body()));
     }
 
     private static String text(InetSocketAddress host) {

@@ -20,10 +20,6 @@ final class Rebuild {
     private Rebuild() {}
 
     /** A new quarantine directory in the store. */
-    static Path quarantine(StoreCall call) {
-        return quarantine(call.layout().rootDir());
-    }
-
     static Path quarantine(Path store) {
         Path parent = store.resolve("quarantine");
         String name = NAME.format(Instant.now());

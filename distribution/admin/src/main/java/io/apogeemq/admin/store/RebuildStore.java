@@ -19,7 +19,7 @@ final class RebuildStore {
     }
 
     private static int run(StoreCall call) throws IOException {
-        Path quarantine = Rebuild.quarantine(call);
+        Path quarantine = Rebuild.quarantine(call.layout().rootDir());
         StoreRepair repair = new StoreRepair(call.files(), call.layout(), call.sizes(), quarantine);
         List<StoreRepair.Step> steps = repair.planRebuild();
         boolean isDry = call.arguments().has("dry-run");

@@ -53,7 +53,7 @@ final class RepairStore {
                             + " all later messages");
         }
         boolean isDry = call.arguments().has("dry-run");
-        Path quarantine = Rebuild.quarantine(call);
+        Path quarantine = Rebuild.quarantine(call.layout().rootDir());
         StoreRepair repair = new StoreRepair(call.files(), call.layout(), call.sizes(), quarantine);
         List<StoreRepair.Step> steps = repair.plan(findings);
         if (steps.isEmpty()) {

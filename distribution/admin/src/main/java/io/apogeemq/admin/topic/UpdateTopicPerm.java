@@ -43,7 +43,8 @@ public final class UpdateTopicPerm {
 
     private static void change(Invocation call, String address, String topic, int perm) {
         TopicConfig present =
-                TopicEdit.apply(call.admin(), address, topic, it -> it.withPerm(perm), Map.of());
+                TopicEdit.apply(
+                        call.admin(), address, topic, it -> it.withPerm(perm), Map.of(), false);
         if (present.perm() == perm) {
             call.line("new perm equals to the old one!");
             return;

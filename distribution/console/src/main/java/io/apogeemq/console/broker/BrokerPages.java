@@ -90,7 +90,7 @@ public final class BrokerPages {
         this.cluster = admin.cluster();
         this.directory = directory;
         site.texts("broker");
-        site.stylesheet("servers.css");
+        site.asset("servers.css");
         site.view("/brokers", Query.class, Listing.class, (call, query) -> list(query))
                 .page("broker/list.jte")
                 .api("List brokers, with their load and replication");

@@ -108,13 +108,8 @@ public final class Site implements Handler, AutoCloseable {
         texts.add(area);
     }
 
-    /** Adds a JavaScript module to every page. */
-    public void script(String name) {
-        assets.addOurs(name);
-    }
-
-    /** Adds a stylesheet to every page. */
-    public void stylesheet(String name) {
+    /** Adds a JavaScript module or a stylesheet to every page. */
+    public void asset(String name) {
         assets.addOurs(name);
     }
 

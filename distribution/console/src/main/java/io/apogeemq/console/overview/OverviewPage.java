@@ -103,8 +103,8 @@ public final class OverviewPage {
         this.sampler = new Sampler(history, brokers, groups, topics, trends, diagnosis::forget);
         site.onClose(sampler::close);
         site.texts("overview");
-        site.script("charts.js");
-        site.stylesheet("overview.css");
+        site.asset("charts.js");
+        site.asset("overview.css");
         site.view("/", Query.class, Overview.class, this::overview)
                 .page("overview/page.jte")
                 .api("/overview", "Show the load of the cluster, now and in the last hours");

@@ -1,14 +1,12 @@
 package io.apogeemq.admin.output.message;
 
+import io.apogeemq.admin.output.StrictText;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -100,9 +98,8 @@ public record ReadMessage(String brokerName, MessageExt message) implements Json
             byte[] plain =
                     BodyCodec.plainBody(
                             message.sysFlag(), message.body(), BodyCodec.DEFAULT_MAX_BYTES);
-            return Optional.of(
-                    StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(plain)).toString());
-        } catch (CharacterCodingException | MqException e) {
+            return StrictText.decode(plain);
+        } catch (MqException e) {
             return Optional.empty();
         }
     }
