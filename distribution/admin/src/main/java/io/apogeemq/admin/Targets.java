@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -70,17 +71,13 @@ public final class Targets extends Change {
     public static Targets ofTopic(
             Invocation call, String topic, Optional<String> clusterName, IfMissing rule) {
         var topics = call.admin().topics();
-        Census census =
-                census(
-                        call,
-                        clusterName,
-                        rule,
-                        all ->
-                                all.inRoute(
-                                        topics.findRoute(topic).stream()
-                                                .flatMap(it -> it.brokerDatas().stream())
-                                                .map(BrokerData::brokerName)
-                                                .collect(Collectors.toSet())));
+        Supplier<Set<String>> inRoute =
+                () ->
+                        topics.findRoute(topic).stream()
+                                .flatMap(it -> it.brokerDatas().stream())
+                                .map(BrokerData::brokerName)
+                                .collect(Collectors.toSet());
+        Census census = census(call, clusterName, rule, all -> all.inRoute(inRoute.get()));
         if (census.brokers().isEmpty()) {
             return ofAddresses(topics.addresses(topic, clusterName)); // says why there is none
         }
@@ -133,15 +130,10 @@ public final class Targets extends Change {
             Optional<String> clusterName,
             IfMissing rule,
             UnaryOperator<Census> part) {
-        Census census =
-                await(
-                        call,
-                        rule == IfMissing.SHOW ? Duration.ZERO : Census.PATIENCE,
-                        all ->
-                                part.apply(
-                                        clusterName
-                                                .map(it -> inCluster(call, all, it))
-                                                .orElse(all)));
+        UnaryOperator<Census> named =
+                all -> clusterName.map(it -> inCluster(call, all, it)).orElse(all);
+        Duration patience = rule == IfMissing.SHOW ? Duration.ZERO : Census.PATIENCE;
+        Census census = await(call, patience, all -> part.apply(named.apply(all)));
         if (rule == IfMissing.SHOW) {
             call.findNewSetsBy(List::of);
         }
@@ -153,6 +145,15 @@ public final class Targets extends Change {
                             + census.problem());
         }
         return census;
+    }
+
+    /** The masters and slaves that are registered, of the cluster that this option names or else of all. */
+    public static List<BrokerNode> registered(Invocation call, String clusterOption) {
+        var cluster = call.admin().cluster();
+        return call.arguments()
+                .text(clusterOption)
+                .map(cluster::brokers)
+                .orElseGet(cluster::brokers);
     }
 
     /** For a command whose output and exit code must stay as in Apache's tool. */
@@ -215,7 +216,7 @@ public final class Targets extends Change {
         Map<String, String> missed = new LinkedHashMap<>();
         for (Census.Missing set : census.missing()) {
             if (brokers.stream().noneMatch(it -> it.brokerName().equals(set.name()))) {
-                missed.put(set.name(), new Census(List.of(), List.of(set), Set.of()).problem());
+                missed.put(set.name(), Census.problem(List.of(set)));
             }
         }
         return new Targets(brokers, missed, rule);

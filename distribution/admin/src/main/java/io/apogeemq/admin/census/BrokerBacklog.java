@@ -2,6 +2,7 @@ package io.apogeemq.admin.census;
 
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -29,17 +29,9 @@ public record BrokerBacklog(
         if (rows <= FEW_ROWS) {
             return Optional.empty();
         }
-        Map<String, BrokerNode> bySet = new TreeMap<>();
-        admin.cluster().brokers().forEach(it -> bySet.putIfAbsent(it.brokerName(), it));
-        List<BrokerBacklog> told =
-                fanout
-                        .each(
-                                List.copyOf(bySet.values()),
-                                it -> Asked.of(it.address(), () -> ask(admin, it)))
-                        .stream()
-                        .flatMap(it -> it.answer().stream())
-                        .toList();
-        return Optional.of(told).filter(it -> it.size() == bySet.size());
+        List<BrokerNode> sets = Registry.onePerSet(admin.cluster().brokers());
+        var asked = Asked.each(fanout, sets, BrokerNode::address, it -> ask(admin, it));
+        return Optional.of(Asked.answers(asked).toList()).filter(it -> it.size() == sets.size());
     }
 
     private static BrokerBacklog ask(AdminClient admin, BrokerNode broker) {

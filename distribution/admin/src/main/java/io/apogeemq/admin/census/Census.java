@@ -59,10 +59,6 @@ public record Census(
         }
     }
 
-    public Census(List<BrokerNode> brokers, List<Missing> missing, Set<String> retired) {
-        this(brokers, missing, retired, false);
-    }
-
     /** Takes a few requests to each server, in parallel. */
     public static Census take(AdminClient admin, Fanout fanout) {
         List<BrokerNode> brokers = new ArrayList<>(admin.cluster().brokers());
@@ -145,16 +141,17 @@ public record Census(
 
     /** Names the missing sets, and the way out. */
     public String problem() {
-        return missing.stream().map(Missing::text).collect(Collectors.joining("; "))
+        return problem(missing);
+    }
+
+    /** The same for some of them. */
+    public static String problem(List<Missing> sets) {
+        String retire =
+                ". If a set is gone for good, retire it like this: mqadmin wipeWritePerm -b ";
+        Optional<Missing> gone = sets.stream().filter(Missing::isGone).findFirst();
+        return sets.stream().map(Missing::text).collect(Collectors.joining("; "))
                 + "; try again when it is back"
-                + missing.stream()
-                        .filter(Missing::isGone)
-                        .findFirst()
-                        .map(
-                                it ->
-                                        ". If a set is gone for good, retire it like this: mqadmin wipeWritePerm -b "
-                                                + ShellQuoting.word(it.name))
-                        .orElse("");
+                + gone.map(it -> retire + ShellQuoting.word(it.name)).orElse("");
     }
 
     private Census where(Predicate<BrokerNode> keepsBroker, Predicate<Missing> keepsSet) {

@@ -2,16 +2,14 @@ package io.apogeemq.admin.census;
 
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.group.GroupName;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -25,7 +23,7 @@ public final class VisibleNames {
     }
 
     public static boolean areLimited(AdminClient admin, List<BrokerNode> brokers) {
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(admin);
         for (BrokerNode broker : brokers) {
             var identity = Asked.of(broker.address(), () -> inspections.identity(broker.address()));
             if (!identity.isSilent()) {
@@ -56,12 +54,9 @@ public final class VisibleNames {
 
     private static SortedSet<String> ofAllSets(
             AdminClient admin, Fanout fanout, Function<BrokerContents, Set<String>> read) {
-        Map<String, String> bySet = new TreeMap<>();
-        admin.cluster().brokers().forEach(it -> bySet.putIfAbsent(it.brokerName(), it.address()));
+        List<BrokerNode> sets = Registry.onePerSet(admin.cluster().brokers());
         SortedSet<String> names = new TreeSet<>();
-        fanout.each(
-                        List.copyOf(bySet.values()),
-                        it -> read.apply(admin.cluster().contents(it).visible()))
+        fanout.each(sets, it -> read.apply(admin.cluster().contents(it.address()).visible()))
                 .forEach(names::addAll);
         return names;
     }

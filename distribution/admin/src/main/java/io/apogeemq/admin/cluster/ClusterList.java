@@ -4,6 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -33,11 +34,7 @@ public final class ClusterList {
 
     private static void list(Invocation call) {
         Cluster cluster = call.admin().cluster();
-        List<BrokerNode> brokers =
-                call.arguments()
-                        .text("clusterName")
-                        .map(cluster::brokers)
-                        .orElseGet(cluster::brokers);
+        List<BrokerNode> brokers = Targets.registered(call, "clusterName");
         List<BrokerRow> rows = new ArrayList<>();
         List<String> silent = new ArrayList<>();
         for (BrokerNode broker : brokers) {

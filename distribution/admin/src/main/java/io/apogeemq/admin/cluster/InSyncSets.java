@@ -4,8 +4,8 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.io.PrintStream;
 import java.util.List;
@@ -54,13 +54,8 @@ public final class InSyncSets {
         if (one.isPresent()) {
             return List.of(one.get());
         }
-        Cluster cluster = call.admin().cluster();
-        return call
-                .arguments()
-                .text("clusterName")
-                .map(cluster::brokers)
-                .orElseGet(cluster::brokers)
-                .stream()
+
+        return Targets.registered(call, "clusterName").stream()
                 .map(BrokerNode::brokerName)
                 .distinct()
                 .toList();

@@ -50,14 +50,8 @@ public final class StatusCommand {
     /** A master that fails here is among the problems of the groups. */
     private static double ownInTps(Invocation call, ClusterHealth health) {
         List<String> masters = List.copyOf(health.groups().keySet());
-        return Asked.each(
-                        call.fanout(),
-                        masters,
-                        it -> it,
-                        it -> call.admin().cluster().contents(it).topicSummaries())
-                .stream()
-                .flatMap(it -> it.answer().orElse(List.of()).stream())
-                .mapToDouble(TopicSummary::putTps)
-                .sum();
+        var cluster = call.admin().cluster();
+        var asked = Asked.each(call.fanout(), masters, it -> cluster.contents(it).topicSummaries());
+        return Asked.answers(asked).flatMap(List::stream).mapToDouble(TopicSummary::putTps).sum();
     }
 }

@@ -168,16 +168,9 @@ public final class ClusterSurvey {
     ClusterFacts gather(boolean isGlance) {
         Topology topology = settledTopology();
         List<BrokerNode> nodes = topology.registry().brokers();
-        boolean hasSeveral = nodes.stream().filter(BrokerNode::isMaster).count() > 1;
         List<BrokerFacts> told =
                 fanout.each(
-                        nodes,
-                        it ->
-                                broker(
-                                        it,
-                                        topology.settings().get(nodes.indexOf(it)),
-                                        hasSeveral,
-                                        speaksForItsSet(it, nodes)));
+                        nodes, it -> broker(it, nodes, topology.settings().get(nodes.indexOf(it))));
         var gaps =
                 new RouteGaps(
                         admin,
@@ -316,20 +309,12 @@ public final class ClusterSurvey {
         return second.stream().map(it -> it.map(disputedOf)).toList();
     }
 
-    /** The master does, or else the first slave. */
-    private static boolean speaksForItsSet(BrokerNode node, List<BrokerNode> sorted) {
-        int index = sorted.indexOf(node);
-        return node.isMaster()
-                || index == 0
-                || !sorted.get(index - 1).brokerName().equals(node.brokerName());
-    }
-
+    /** @param all the registered brokers */
     private BrokerFacts broker(
-            BrokerNode node,
-            Asked<Map<String, String>> settings,
-            boolean hasOtherMasters,
-            boolean speaksForItsSet) {
+            BrokerNode node, List<BrokerNode> all, Asked<Map<String, String>> settings) {
         String address = node.address();
+        boolean hasOtherMasters = all.stream().filter(BrokerNode::isMaster).count() > 1;
+        boolean speaksForItsSet = node.isMaster() || Registry.onePerSet(all).contains(node);
         Asked<StatusRows> status = settings.thenUnlessWithheld(() -> status(admin, address));
         Asked<HaStatus> replication = replication(status);
         // The groups come first and in pages. The inspection then finds their queues read.

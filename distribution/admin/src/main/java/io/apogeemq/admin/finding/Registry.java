@@ -22,6 +22,12 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
         return new Registry(Asked.each(fanout, nameServers, inspections::brokersAt));
     }
 
+    /** The member that speaks for each replica set, of brokers that are sorted by id: the master, or else the first slave. */
+    public static List<BrokerNode> onePerSet(List<BrokerNode> brokers) {
+        Set<String> names = new HashSet<>();
+        return brokers.stream().filter(it -> names.add(it.brokerName())).toList();
+    }
+
     /** The NameServers that answered; the one that knows most brokers is first. */
     public List<String> reachable() {
         return answers.stream()

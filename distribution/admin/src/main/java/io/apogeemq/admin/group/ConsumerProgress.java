@@ -108,10 +108,7 @@ public final class ConsumerProgress {
     }
 
     private static GroupRoutes routes(Invocation call) {
-        var cluster = call.admin().cluster();
-        return new GroupRoutes(
-                call.admin(),
-                call.arguments().text("cluster").map(cluster::brokers).orElseGet(cluster::brokers));
+        return new GroupRoutes(call.admin(), Targets.registered(call, "cluster"));
     }
 
     private static LagReport report(

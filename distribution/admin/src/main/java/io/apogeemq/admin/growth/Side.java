@@ -3,7 +3,6 @@ package io.apogeemq.admin.growth;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.BrokerContents;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
@@ -129,7 +128,7 @@ record Side(Brokers brokers, String topic, List<String> names) {
     }
 
     Asked<ConsumerRunningInfo> stateOf(Member member) {
-        var inspections = new Inspections(brokers.admin().connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(brokers.admin());
         return brokers.ask(
                 member.broker,
                 it -> Asked.of(it, () -> inspections.member(it, member.group, member.clientId)));

@@ -9,7 +9,6 @@ import io.apogeemq.admin.doctor.OpenAccess;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
@@ -191,12 +190,9 @@ public final class TopicSwitch {
 
     /** Otherwise any stranger could create a user, or register a broker and get the topic's messages. */
     private void requireGuardedNodes() {
-        var inspections = new Inspections(brokers.admin().connections(), Asked.TIMEOUT);
-        for (Asked<AccessState> server :
-                call.fanout()
-                        .each(
-                                cluster.nodeServers(brokers.admin()),
-                                it -> Asked.of(it, () -> inspections.access(it)))) {
+        var inspections = Asked.inspections(brokers.admin());
+        List<String> servers = cluster.nodeServers(brokers.admin());
+        for (Asked<AccessState> server : Asked.each(call.fanout(), servers, inspections::access)) {
             if (server.answer()
                     .filter(
                             it ->

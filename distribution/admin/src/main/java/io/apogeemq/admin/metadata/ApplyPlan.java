@@ -5,7 +5,6 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -167,7 +166,7 @@ final class ApplyPlan {
 
     /** None for a normal user, whose question would count as a refused request. */
     private List<String> storedUsers(String address) {
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(admin);
         Asked<Identity> identity = Asked.of(address, () -> inspections.identity(address));
         if (identity.answer()
                 .filter(it -> it.mode() != AccessMode.OFF && !it.isSuperUser())

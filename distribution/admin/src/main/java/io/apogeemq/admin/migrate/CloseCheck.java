@@ -6,7 +6,6 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.MixedCluster;
 import io.apogeemq.admin.operation.BrokerUsers;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.remoting.json.BoundBody;
@@ -99,7 +98,7 @@ public final class CloseCheck {
 
     private static Look look(Invocation call, long quietMillis) {
         MixedCluster cluster = MixedCluster.of(call);
-        var inspections = new Inspections(call.admin().connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(call.admin());
         List<String> open = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         Map<String, Refusable> latest = new TreeMap<>();
@@ -108,7 +107,7 @@ public final class CloseCheck {
         Function<String, Server> question =
                 it -> new Server(inspections.access(it), inspections.tolerated(it));
         List<String> servers = cluster.nodeServers(call.admin());
-        for (Asked<Server> asked : Asked.each(call.fanout(), servers, it -> it, question)) {
+        for (Asked<Server> asked : Asked.each(call.fanout(), servers, question)) {
             Server server = asked.answer().orElse(null);
             if (server == null) {
                 problems.add(asked.server() + " can't be asked: " + asked.problem());

@@ -4,6 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.DiagnosisOutput;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Finding;
@@ -40,11 +41,7 @@ public final class MigrateCheck {
     private static void run(Invocation call) {
         var output = new DiagnosisOutput(call);
         Cluster cluster = call.admin().cluster();
-        List<BrokerNode> brokers =
-                call.arguments()
-                        .text("clusterName")
-                        .map(cluster::brokers)
-                        .orElseGet(cluster::brokers);
+        List<BrokerNode> brokers = Targets.registered(call, "clusterName");
         Findings findings = new Findings();
         if (brokers.isEmpty()) {
             findings.add(

@@ -6,7 +6,6 @@ import io.apogeemq.admin.growth.QueueRanges;
 import io.apogeemq.admin.migrate.Leftovers.Kind;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.LiteAttributes;
@@ -119,7 +118,7 @@ final class UnreadMessages {
                     it -> subscribers.computeIfAbsent(it, any -> new HashSet<>()).add(group));
             return;
         }
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        var inspections = Asked.inspections(admin);
         for (ClientConnection client : members.connectionSet()) {
             String id = client.clientId();
             Map<MessageQueue, Long> offsets = new HashMap<>();

@@ -88,7 +88,7 @@ public class Change {
 
     /** Like {@link #each}, but at once, and only where nothing has failed yet. */
     public void together(Fanout fanout, Consumer<String> change) {
-        Asked.each(fanout, done(), it -> it, it -> made(change, it)).forEach(this::note);
+        Asked.each(fanout, done(), it -> made(change, it)).forEach(this::note);
     }
 
     private static String made(Consumer<String> change, String address) {

@@ -38,8 +38,7 @@ public record OldPasswordUse(List<String> clients, Duration unwatched, List<Stri
         Users users = AdminClient.over(admin.connections(), Asked.TIMEOUT).users();
         List<String> problems = new ArrayList<>(missing);
         List<OldPasswordClients> told = new ArrayList<>();
-        for (var asked :
-                Asked.each(fanout, brokers, it -> it, it -> users.oldPasswordClients(it, user))) {
+        for (var asked : Asked.each(fanout, brokers, it -> users.oldPasswordClients(it, user))) {
             String why = asked.isUnsupported() ? "it is Apache's" : asked.problem();
             asked.answer()
                     .ifPresentOrElse(

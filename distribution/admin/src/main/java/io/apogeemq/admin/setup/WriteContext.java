@@ -10,7 +10,6 @@ import io.apogeemq.admin.user.PasswordOptions;
 import io.apogeemq.admin.user.UserOptions;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
@@ -95,7 +94,7 @@ public final class WriteContext {
     /** A mistyped password would show only in the hands of the team. */
     private static void requireValid(Invocation call, Credentials credentials) {
         try (AdminClient asUser = call.adminAs(credentials)) {
-            var inspections = new Inspections(asUser.connections(), Asked.TIMEOUT);
+            var inspections = Asked.inspections(asUser);
             for (BrokerNode master : call.admin().cluster().masters()) {
                 var identity =
                         Asked.of(master.address(), () -> inspections.identity(master.address()));

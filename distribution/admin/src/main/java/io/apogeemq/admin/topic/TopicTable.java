@@ -52,7 +52,7 @@ final class TopicTable {
         SortedMap<String, List<Part>> topics = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         for (Asked<List<Part>> set :
-                Asked.each(call.fanout(), addresses, it -> it, it -> partsAt(admin, it, system))) {
+                Asked.each(call.fanout(), addresses, it -> partsAt(admin, it, system))) {
             if (set.answer().isEmpty()) {
                 problems.add("the topics of '" + set.server() + "' are missing: " + set.problem());
             }

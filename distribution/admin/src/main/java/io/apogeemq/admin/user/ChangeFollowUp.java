@@ -47,7 +47,7 @@ public final class ChangeFollowUp {
             return;
         }
         try (AdminClient admin = call.adminAs(signer())) {
-            var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+            var inspections = Asked.inspections(admin);
             var versions = Asked.of(master, () -> inspections.administrators(master));
             if (versions.answer().isEmpty() && isOwn()) {
                 warnUnchecked(versions.problem());

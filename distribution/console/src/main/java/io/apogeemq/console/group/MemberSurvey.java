@@ -151,9 +151,7 @@ final class MemberSurvey {
                         .distinct()
                         .limit(MAX_ASKED)
                         .toList();
-        return roster
-                .fanout()
-                .each(ids, id -> Asked.of(id, () -> inspections.member(brokerAddress, group, id)))
+        return Asked.each(roster.fanout(), ids, id -> inspections.member(brokerAddress, group, id))
                 .stream()
                 .collect(Collectors.toMap(Asked::server, it -> it));
     }

@@ -4,20 +4,19 @@ import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.doctor.ClusterSurvey;
 import io.apogeemq.admin.doctor.Membership;
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Chooses from the {@link ClusterSurvey} the brokers that a page asks.
@@ -32,12 +31,13 @@ public final class Roster {
     /** For so long pages name the sets that a change has missed, and offer to go on without them. */
     private static final Duration MEMORY = Duration.ofMinutes(10);
 
-    private record Count(Census census, long atNanos) {}
+    /** The names of the sets that a {@link Census} has missed, and of the retired ones. */
+    private record Count(List<String> missing, Set<String> retired, long atNanos) {}
 
     private final AdminClient admin;
     private final Fanout fanout;
     private final ClusterSurvey survey;
-    private volatile Count latest = new Count(new Census(List.of(), List.of(), Set.of()), 0);
+    private volatile Count latest = new Count(List.of(), Set.of(), 0);
 
     public Roster(AdminClient admin, Fanout fanout) {
         this.admin = admin;
@@ -64,26 +64,24 @@ public final class Roster {
         Census census =
                 Census.await(admin, fanout, isPartAccepted ? Duration.ZERO : PATIENCE, all -> all);
         admin.followMasters(census.present());
-        latest = new Count(census, admin.connections().clock().nanoTime());
+        List<String> missing = census.missing().stream().map(Census.Missing::name).toList();
+        latest = new Count(missing, census.retired(), admin.connections().clock().nanoTime());
     }
 
     /** The master of each broker name, or else its first slave. */
     public Lineup all() {
         Membership members = survey.members();
-        Map<String, BrokerNode> byName = new LinkedHashMap<>();
-        members.listed().forEach(it -> byName.putIfAbsent(it.brokerName(), it));
-        SortedMap<String, String> missing = new TreeMap<>();
         Count count = latest;
-        boolean isRecent =
-                admin.connections().clock().nanoTime() - count.atNanos < MEMORY.toNanos();
-        Stream.concat(
-                        members.departed().stream().map(it -> it.node().brokerName()),
-                        count.census.missing().stream()
-                                .filter(it -> isRecent)
-                                .map(Census.Missing::name))
-                .filter(name -> !byName.containsKey(name) && !count.census.retired().contains(name))
-                .forEach(name -> missing.put(name, "broker '" + name + "' has left the cluster"));
-        return new Lineup(fanout, List.copyOf(byName.values()), missing, survey.frozen());
+        Set<String> left = new HashSet<>();
+        members.departed().forEach(it -> left.add(it.node().brokerName()));
+        if (admin.connections().clock().nanoTime() - count.atNanos < MEMORY.toNanos()) {
+            left.addAll(count.missing);
+        }
+        members.listed().forEach(it -> left.remove(it.brokerName()));
+        left.removeAll(count.retired);
+        SortedMap<String, String> missing = new TreeMap<>();
+        left.forEach(name -> missing.put(name, "broker '" + name + "' has left the cluster"));
+        return new Lineup(fanout, Registry.onePerSet(members.listed()), missing, survey.frozen());
     }
 
     /**

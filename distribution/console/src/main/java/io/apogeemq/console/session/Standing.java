@@ -69,9 +69,8 @@ record Standing(Map<String, Reply> replies, Reach reach) {
     /** Whether a NameServer answers, and lets anybody in. Without brokers, nothing else says if the cluster is open. */
     static boolean isOpenWithoutBrokers(AdminClient admin, Fanout fanout) {
         List<String> all = admin.connections().nameServers().addressList();
-        var asked =
-                Asked.each(fanout, all, it -> it, it -> ask(admin, NAME_SERVERS, it, "").reply());
-        List<Reply> replies = asked.stream().flatMap(it -> it.answer().stream()).toList();
+        var asked = Asked.each(fanout, all, it -> ask(admin, NAME_SERVERS, it, "").reply());
+        List<Reply> replies = Asked.answers(asked).toList();
         return !replies.isEmpty() && !replies.contains(Reply.REFUSED);
     }
 
