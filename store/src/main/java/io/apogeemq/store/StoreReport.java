@@ -12,16 +12,11 @@ final class StoreReport {
     static StoreStats stats(StoreParts parts) {
         LogOffsets at = parts.pipeline.offsets();
         return new StoreStats(
-                parts.commitLog.appends().appendedMessages(),
-                parts.commitLog.appends().appendedBytes(),
                 parts.commitLog.appends().refusedAppends(),
-                parts.commitLog.rollOvers(),
                 parts.commitLog.allocationWaits(),
-                parts.pipeline.dispatchThread.dispatchedRecords(),
                 at.max() - at.dispatched(),
                 at.max() - at.flushed(),
                 parts.pipeline.flushThread.forces(),
-                parts.pipeline.flushThread.forceNanos(),
                 parts.opened.dispatcher().undispatchable(),
                 parts.reader.badEntries(),
                 parts.reader.damagedRecords(),

@@ -7,12 +7,10 @@ import io.apogeemq.store.verify.ScrubStatus;
  * Counters since the store was opened.
  *
  * @param refusedAppends refused messages and batches
- * @param rollOvers log files that were filled
  * @param allocationWaits appends that allocated blocks or changed the file, which is usual in a fast log
  * @param dispatchLagBytes written but not visible yet
  * @param flushLagBytes written but not flushed yet
  * @param forces completed flushes of the log
- * @param forceNanos total time of these flushes
  * @param undispatchable records that belong to no valid queue (bad queue id, unreadable topic)
  * @param badEntries queue entries that did not match their record, or pointed to a damaged one
  * @param damagedRecords number of times a read skipped a damaged record
@@ -20,16 +18,11 @@ import io.apogeemq.store.verify.ScrubStatus;
  * @param scrub the latest verification of the whole store
  */
 public record StoreStats(
-        long appendedMessages,
-        long appendedBytes,
         long refusedAppends,
-        long rollOvers,
         long allocationWaits,
-        long dispatchedMessages,
         long dispatchLagBytes,
         long flushLagBytes,
         long forces,
-        long forceNanos,
         long undispatchable,
         long badEntries,
         long damagedRecords,

@@ -130,7 +130,7 @@ class MessageStoreTest {
 
             assertEquals(200, all.size());
             assertTrue(all.get(199).startsWith("199x"));
-            assertTrue(store.stats().rollOvers() >= 7);
+            assertTrue(store.offsets().max() >= 7L * store.replicaLog().fileBytes());
         }
     }
 

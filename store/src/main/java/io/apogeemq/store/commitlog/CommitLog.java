@@ -216,10 +216,6 @@ public final class CommitLog {
         return space.allocationWaits();
     }
 
-    public long rollOvers() {
-        return end.rollOvers();
-    }
-
     /** Writes the buffer and stops preallocation. The files stay open until {@link #closeFiles}. */
     public void stop() {
         end.drain(); // later appends find the gate closed

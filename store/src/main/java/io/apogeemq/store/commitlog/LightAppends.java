@@ -208,7 +208,7 @@ final class LightAppends {
         WriteBuffer waiting = end.buffer();
         writer.copyTo(waiting.bytes(), waiting.length(), queueOffset, at, storeTimestamp);
         topic.numbered(record.queueId(), queueOffset + 1, at);
-        appends.appended(writer.recordBytes(), 1);
+        end.staged(writer.recordBytes());
         appender.appendedUpTo(at + writer.recordBytes());
         receipt.stored(at, queueOffset, writer.recordBytes(), storeTimestamp);
         return true;

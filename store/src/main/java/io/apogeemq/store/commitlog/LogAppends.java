@@ -40,8 +40,6 @@ public final class LogAppends {
     private volatile int maxMessageBytes;
     private volatile int maxBatchBytes;
     private volatile IntSupplier maxLightQueues = () -> Integer.MAX_VALUE;
-    private long appendedMessages; // guarded by the append lock
-    private long appendedBytes; // the same
 
     LogAppends(
             CommitLogConfig config,
@@ -144,7 +142,7 @@ public final class LogAppends {
                         storeTimestamp,
                         writer.keys());
             }
-            appended(recordBytes, 1);
+            end.staged(recordBytes);
         } finally {
             end.unlock();
         }
@@ -218,7 +216,7 @@ public final class LogAppends {
             if (isPlain) {
                 writer.tell(recent, request, firstQueueOffset, at, storeTimestamp);
             }
-            appended(totalBytes, writer.count());
+            end.staged(totalBytes);
         } finally {
             end.unlock();
         }
@@ -256,7 +254,7 @@ public final class LogAppends {
             long storeTimestamp = time.next();
             writer.copyTo(end.buffer(), batch.body(), queueOffset, at, storeTimestamp);
             topic.numbered(batch.queueId(), queueOffset + messages, at);
-            appended(recordBytes, messages);
+            end.staged(recordBytes);
             receipt.stored(at, queueOffset, recordBytes, storeTimestamp);
         } finally {
             end.unlock();
@@ -266,12 +264,6 @@ public final class LogAppends {
 
     int largestRecordBytes() {
         return largestRecordBytes;
-    }
-
-    void appended(int bytes, int messages) {
-        end.staged(bytes);
-        appendedMessages += messages;
-        appendedBytes += bytes;
     }
 
     /**
@@ -336,24 +328,6 @@ public final class LogAppends {
     private BatchOutcome refuseBatch(RefusalReason reason, String detail) {
         refused.increment();
         return new BatchOutcome.Refused(reason, detail);
-    }
-
-    public long appendedMessages() {
-        end.lock();
-        try {
-            return appendedMessages;
-        } finally {
-            end.unlock();
-        }
-    }
-
-    public long appendedBytes() {
-        end.lock();
-        try {
-            return appendedBytes;
-        } finally {
-            end.unlock();
-        }
     }
 
     public long refusedAppends() {

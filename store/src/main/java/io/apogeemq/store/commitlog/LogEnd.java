@@ -8,7 +8,6 @@ import io.apogeemq.store.file.MappedFileQueue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -39,7 +38,6 @@ final class LogEnd {
     private WriteBuffer waiting = new WriteBuffer(); // guarded by appendLock, exchanged under both
     private volatile long appendedOffset; // written under appendLock
     private volatile MappedFile current; // written under both locks
-    private final LongAdder rollOvers = new LongAdder();
 
     LogEnd(CommitLogConfig config, MappedFileQueue files, long writtenOffset, WriteGate gate) {
         this.config = config;
@@ -62,10 +60,6 @@ final class LogEnd {
 
     long appendedOffset() {
         return appendedOffset;
-    }
-
-    long rollOvers() {
-        return rollOvers.sum();
     }
 
     // ---- stage and write
@@ -196,7 +190,6 @@ final class LogEnd {
         waiting.restart(next.firstOffset());
         appendedOffset = next.firstOffset();
         writtenOffset = next.firstOffset();
-        rollOvers.increment();
     }
 
     /**

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -66,7 +65,6 @@ public final class DispatchThread implements AutoCloseable {
     private final WriteGate gate;
     private final Optional<CatchUp> catchUp;
     private final Loop thread;
-    private final LongAdder records = new LongAdder();
     private final Dozes dozes = new Dozes();
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -293,7 +291,6 @@ public final class DispatchThread implements AutoCloseable {
                 }
             }
         } finally {
-            records.add(count);
             lastStoreTimestamp = newest;
             dispatched.advance(at);
         }
@@ -357,10 +354,6 @@ public final class DispatchThread implements AutoCloseable {
     /** Why the dispatch is blocked now; empty if it is not. */
     public String trouble() {
         return trouble;
-    }
-
-    public long dispatchedRecords() {
-        return records.sum();
     }
 
     private long end() {

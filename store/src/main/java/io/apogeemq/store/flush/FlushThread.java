@@ -176,10 +176,6 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
         return times().count();
     }
 
-    public long forceNanos() {
-        return times().sum();
-    }
-
     /** How long the flushes took, in nanoseconds. */
     public Histogram.Snapshot times() {
         return forceNanos.snapshot();

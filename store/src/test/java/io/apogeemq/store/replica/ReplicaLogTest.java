@@ -123,7 +123,7 @@ class ReplicaLogTest {
         copy(3000);
 
         awaitDispatched(replica);
-        assertTrue(master.stats().rollOvers() > 2);
+        assertTrue(master.offsets().max() >= 3L * master.replicaLog().fileBytes());
         assertEquals(bodies(master, "t", 0, 0), bodies(replica, "t", 0, 0));
         assertEquals(
                 master.replicaLog().lastRecord(Long.MAX_VALUE),
