@@ -52,8 +52,7 @@ final class Coverage implements TopicChangeListener {
         try {
             Optional<byte[]> content = store.smallFiles().read(file);
             if (content.isPresent()) {
-                store.smallFiles().delete(file); // it must not outlast a crash
-                store.smallFiles().forceDirectory(file.getParent());
+                store.smallFiles().deleteDurably(file); // it must not outlast a crash
                 Seal seal = WireJson.read(content.get(), Seal.class);
                 if (seal.logEnd() == end && seal.holes().containsKey(ALL_TOPICS)) {
                     holes.putAll(seal.holes());

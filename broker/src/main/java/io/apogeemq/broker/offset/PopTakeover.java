@@ -38,8 +38,7 @@ public final class PopTakeover {
         DurableFiles files = store.smallFiles();
         if (files.exists(marker)) {
             new PopTakeover(store, configDir).run();
-            files.delete(marker);
-            files.forceDirectory(marker.getParent());
+            files.deleteDurably(marker);
         }
     }
 

@@ -431,18 +431,15 @@ public final class MemberStore implements AutoCloseable {
 
     public void markComplete() throws IOException {
         if (isRestored) {
-            files.delete(restoredMarker(config.configDir()));
-            files.forceDirectory(config.configDir());
+            files.deleteDurably(restoredMarker(config.configDir()));
             isRestored = false;
         }
         if (isOutdated) {
-            files.delete(outdatedMarker());
-            files.forceDirectory(config.configDir());
+            files.deleteDurably(outdatedMarker());
             isOutdated = false;
         }
         if (isIncomplete) {
-            files.delete(incompleteMarker(config.configDir()));
-            files.forceDirectory(config.configDir());
+            files.deleteDurably(incompleteMarker(config.configDir()));
             isIncomplete = false;
         }
     }
@@ -472,8 +469,7 @@ public final class MemberStore implements AutoCloseable {
 
     public void endStandby() throws IOException {
         if (isStandby()) {
-            files.delete(standbyMarker());
-            files.forceDirectory(config.configDir());
+            files.deleteDurably(standbyMarker());
         }
     }
 

@@ -50,8 +50,7 @@ final class SharedLogMarker {
 
     void clear() throws IOException {
         if (files.exists(path)) {
-            files.delete(path);
-            files.forceDirectory(path.getParent());
+            files.deleteDurably(path);
         }
     }
 }

@@ -38,8 +38,7 @@ public final class FetchedLog {
         try {
             for (Path version : List.of(new AtomicFile(path).backupPath(), path)) {
                 if (files.exists(version)) {
-                    files.delete(version);
-                    files.forceDirectory(path.getParent());
+                    files.deleteDurably(version);
                 }
             }
         } catch (IOException e) {

@@ -41,6 +41,12 @@ public interface DurableFiles {
     /** Deletes a file or an empty directory if it exists. Durable after {@link #forceDirectory}. */
     void delete(Path path) throws IOException;
 
+    /** The same, and durable when it returns. */
+    default void deleteDurably(Path path) throws IOException {
+        delete(path);
+        forceDirectory(path.toAbsolutePath().getParent());
+    }
+
     /** Creates a directory and its parents durably. */
     void createDirectories(Path directory) throws IOException;
 

@@ -67,14 +67,12 @@ final class OldStore {
     void finishDeletion(Runnable pause) throws IOException {
         if (files.exists(renamed)) {
             empty(renamed, pause);
-            files.delete(renamed);
-            files.forceDirectory(store.getParent());
+            files.deleteDurably(renamed);
         }
         if (files.exists(marker)) {
             empty(store, pause);
             files.forceDirectory(store);
-            files.delete(marker);
-            files.forceDirectory(store);
+            files.deleteDurably(marker);
         }
     }
 

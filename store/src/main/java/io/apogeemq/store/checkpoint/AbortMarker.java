@@ -86,7 +86,6 @@ public final class AbortMarker {
 
     /** Deletes the file, durably; everything else must be flushed before. */
     public void remove() throws IOException {
-        files.delete(path);
-        files.forceDirectory(path.toAbsolutePath().getParent());
+        files.deleteDurably(path);
     }
 }

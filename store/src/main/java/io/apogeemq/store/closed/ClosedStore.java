@@ -60,8 +60,7 @@ public final class ClosedStore {
         }
         LogWalk.Range rest = LogWalk.Range.behind(wholeBelow());
         List<LogFile> log = LogFile.of(files, layout.commitLogDir());
-        try (LogWalk walk =
-                new LogWalk(files, log, rest, new RecordScanner(), stale -> false, bytes -> {})) {
+        try (LogWalk walk = new LogWalk(files, log, rest, new RecordScanner())) {
             LogWalk.Step step = walk.next();
             while (step == LogWalk.Step.RECORD || step == LogWalk.Step.SEARCHING) {
                 step = walk.next();
@@ -79,14 +78,7 @@ public final class ClosedStore {
                 config.flush().isSync()
                         ? log.flushedInTime(found.flushedOffset(), scanner)
                         : found.flushedOffset();
-        try (LogWalk walk =
-                new LogWalk(
-                        files,
-                        log.log(),
-                        LogWalk.Range.behind(behind),
-                        scanner,
-                        stale -> false,
-                        bytes -> {})) {
+        try (LogWalk walk = new LogWalk(files, log.log(), LogWalk.Range.behind(behind), scanner)) {
             for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
                 if (step == LogWalk.Step.DAMAGE || step == LogWalk.Step.GAP) {
                     if (log.mayBeLostWrite(
@@ -124,7 +116,7 @@ public final class ClosedStore {
         RecordScanner scanner = new RecordScanner(found::checksumsFrom);
         LogWalk.Range range = new LogWalk.Range(from, Long.MAX_VALUE, true, Integer.MAX_VALUE);
         List<LogFile> log = LogFile.of(files, layout.commitLogDir());
-        try (LogWalk walk = new LogWalk(files, log, range, scanner, stale -> false, bytes -> {})) {
+        try (LogWalk walk = new LogWalk(files, log, range, scanner)) {
             long batchFrom = 0;
             long batchTo = 0;
             while (walk.next() == LogWalk.Step.RECORD) {

@@ -84,14 +84,7 @@ final class TruncatedLog {
     private Optional<Tail> find(List<LogFile> segments, long logEnd, long room) throws IOException {
         RecordScanner scanner = new RecordScanner();
         Tail tail = null;
-        try (LogWalk walk =
-                new LogWalk(
-                        files,
-                        segments,
-                        LogWalk.Range.behind(logEnd),
-                        scanner,
-                        stale -> false,
-                        bytes -> {})) {
+        try (LogWalk walk = new LogWalk(files, segments, LogWalk.Range.behind(logEnd), scanner)) {
             for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
                 if (step == LogWalk.Step.RECORD) {
                     tail =

@@ -97,6 +97,11 @@ public final class LogWalk implements AutoCloseable {
     private String why = "";
     private boolean rangeUnreadable;
 
+    /** A walk that takes no record for stale, and counts no bytes. */
+    public LogWalk(StoreFiles files, List<LogFile> log, Range range, RecordScanner scanner) {
+        this(files, log, range, scanner, stale -> false, bytes -> {});
+    }
+
     /**
      * @param scanner parses the records
      * @param isStale whether a record behind damage is left over from a log that was truncated

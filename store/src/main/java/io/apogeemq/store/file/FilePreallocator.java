@@ -295,8 +295,7 @@ public final class FilePreallocator implements AutoCloseable {
         if (unused != null) {
             unused.release();
             try {
-                files.delete(unused.path());
-                files.forceDirectory(directory);
+                files.deleteDurably(unused.path());
             } catch (IOException e) {
                 log.warn(
                         "unused log file can't be deleted, the next start does it file={}",

@@ -66,8 +66,7 @@ final class LightFiles {
 
     /** Makes the next start rebuild the light queues. */
     void distrust() throws IOException {
-        files.delete(checkpointFile);
-        files.forceDirectory(checkpointFile.getParent());
+        files.deleteDurably(checkpointFile);
     }
 
     // ---- restoring

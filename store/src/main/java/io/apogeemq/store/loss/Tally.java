@@ -97,13 +97,7 @@ public record Tally(Map<String, Long> byTopic, boolean isComplete) {
             StoreFiles files, StoreLayout layout, long from, long to, RecordScanner record)
             throws IOException {
         var range = new LogWalk.Range(from, to, false, LogWalk.Range.ALL.zerosAtEnd());
-        return new LogWalk(
-                files,
-                LogFile.of(files, layout.commitLogDir()),
-                range,
-                record,
-                stale -> false,
-                bytes -> {});
+        return new LogWalk(files, LogFile.of(files, layout.commitLogDir()), range, record);
     }
 
     public boolean isNothing() {

@@ -189,7 +189,7 @@ final class BatchQueueLoader {
             logView.distrustQueues(missingFrom);
         }
         int fileBytes = isDamaged ? UnitFiles.USUAL_FILE_BYTES : fileBytes(segments);
-        queueFiles.delete(directory, segments);
+        queueFiles.deleteAll(segments);
         var queue =
                 new QueueLoader.Loaded(
                         topic,
@@ -209,7 +209,7 @@ final class BatchQueueLoader {
         List<Path> behind =
                 segments.stream().filter(path -> StoreLayout.firstOffset(path) >= endByte).toList();
         Path last = segments.get(segments.size() - behind.size() - 1);
-        queueFiles.delete(last.getParent(), behind);
+        queueFiles.deleteAll(behind);
         try (StoreFile file = files.open(last)) {
             // One byte more, which is 0 in any unit: after a crash here, the length is not taken
             // for the size.

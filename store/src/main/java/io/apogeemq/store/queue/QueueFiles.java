@@ -187,8 +187,7 @@ final class QueueFiles implements AutoCloseable {
             if (StoreLayout.isSegmentName(path.getFileName().toString())
                     && StoreLayout.firstOffset(path) < file * fileBytes) {
                 open.close(path);
-                files.delete(path);
-                files.forceDirectory(directory);
+                files.deleteDurably(path);
                 count++;
             }
         }
@@ -196,11 +195,10 @@ final class QueueFiles implements AutoCloseable {
     }
 
     /** Deletes some files of a queue durably, the last one first. */
-    void delete(Path directory, List<Path> unwanted) throws IOException {
+    void deleteAll(List<Path> unwanted) throws IOException {
         for (int i = unwanted.size() - 1; i >= 0; i--) {
             open.close(unwanted.get(i));
-            files.delete(unwanted.get(i));
-            files.forceDirectory(directory);
+            files.deleteDurably(unwanted.get(i));
         }
     }
 

@@ -23,8 +23,7 @@ record Damage(LogSpan span, long recordBefore, FileCopy log) {
             FileCopy log, int fileBytes, RecordScanner scanner, long from, long until, long limit)
             throws IOException {
         var range = new LogWalk.Range(from, limit, false, LogWalk.Range.ALL.zerosAtEnd());
-        try (var walk =
-                new LogWalk(log.files(), log.log(), range, scanner, stale -> false, bytes -> {})) {
+        try (var walk = new LogWalk(log.files(), log.log(), range, scanner)) {
             long before = -1;
             long intactTo = from;
             long begin = walk.position() > from ? from : -1;

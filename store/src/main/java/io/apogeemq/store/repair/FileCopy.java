@@ -48,14 +48,7 @@ public record FileCopy(String name, StoreFiles files, List<LogFile> log) impleme
         long flushed = from;
         long intactFrom = -1;
         long intactSinceMillis = 0;
-        try (LogWalk walk =
-                new LogWalk(
-                        files,
-                        log,
-                        LogWalk.Range.behind(from),
-                        scanner,
-                        stale -> false,
-                        bytes -> {})) {
+        try (LogWalk walk = new LogWalk(files, log, LogWalk.Range.behind(from), scanner)) {
             for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
                 if (step != LogWalk.Step.RECORD) {
                     intactFrom = -1;

@@ -67,7 +67,6 @@ final class SpaceReserve {
 
     /** Deletes the file, durably, so that its space is really free. */
     void giveUp() throws IOException {
-        files.delete(path);
-        files.forceDirectory(path.toAbsolutePath().getParent());
+        files.deleteDurably(path);
     }
 }

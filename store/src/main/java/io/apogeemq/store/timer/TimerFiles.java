@@ -27,8 +27,7 @@ public final class TimerFiles {
         for (Path version : checkVersions()) {
             Optional<byte[]> content = files.read(version);
             if (content.isPresent() && !TimerCheck.isWhole(content.get(), logEnd)) {
-                files.delete(version);
-                files.forceDirectory(version.getParent());
+                files.deleteDurably(version);
             }
         }
     }

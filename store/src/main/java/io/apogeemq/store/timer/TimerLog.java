@@ -273,8 +273,7 @@ final class TimerLog implements AutoCloseable {
 
     private void delete(int index) throws IOException {
         LogFile file = logFiles.get(index);
-        files.delete(file.path());
-        files.forceDirectory(directory);
+        files.deleteDurably(file.path());
         logFiles.remove(index);
         file.file().close();
     }
