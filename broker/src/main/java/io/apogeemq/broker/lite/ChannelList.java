@@ -56,7 +56,7 @@ final class ChannelList implements RequestProcessor {
                             + ListLiteTopicsHeader.MAX_LIMIT);
         }
         String topic = asked.topic();
-        topics.require(topic, "topic[" + topic + "] not exist");
+        topics.require(topic, "topic[%s] not exist");
         List<LiteGroup> readers =
                 groups.of(topic).stream()
                         .filter(

@@ -115,7 +115,7 @@ public final class LiteGroups {
 
     SubscriptionGroupConfig requireBound(String group, String topic) {
         if (!LiteAttributes.isLite(
-                topics.require(topic, "topic[" + topic + "] not exist, apply first please! "))) {
+                topics.require(topic, "topic[%s] not exist, apply first please! "))) {
             throw RequestRefused.invalid(
                     "topic '"
                             + topic

@@ -26,6 +26,7 @@ import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.lite.ListLiteTopicsHeader;
 import io.apogeemq.remoting.protocol.lite.LiteSubscription;
 import io.apogeemq.remoting.protocol.lite.LiteTopicPage;
 import io.apogeemq.remoting.protocol.lite.OffsetOption;
@@ -277,6 +278,17 @@ class LiteTopicsTest {
             most[0] = "instead";
             assertEquals(ResponseCode.SUCCESS, client.change(COMPLETE_ADD, most));
         }
+    }
+
+    @Test
+    void aMissingTopicOfANamespaceIsReportedAsMissing() {
+        LiteClient client = client(broker, "shop%chats", "first");
+        var list = new ListLiteTopicsHeader("shop%chats", "", "", "", 1);
+
+        assertEquals(ResponseCode.TOPIC_NOT_EXIST, client.change(PARTIAL_ADD, "a"));
+        assertEquals(
+                ResponseCode.TOPIC_NOT_EXIST,
+                client.code(RemotingCommand.request(RequestCode.LIST_LITE_TOPICS, list)));
     }
 
     @Test
