@@ -5,11 +5,11 @@ import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.broker.member.Marks;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
@@ -120,28 +120,19 @@ public final class Departure implements AutoCloseable {
     private SyncStateData ask(List<String> controllers) throws IOException {
         byte[] names = ("[\"" + identity.brokerName() + "\"]").getBytes(StandardCharsets.UTF_8);
         var answer = new CompletableFuture<byte[]>();
-        int code = RequestCode.CONTROLLER_GET_SYNC_STATE_DATA;
-        CompletableFuture<?>[] calls =
-                controllers.stream()
-                        .map(
-                                it ->
-                                        client.call(
-                                                        it,
-                                                        RemotingCommand.request(
-                                                                code, CommandHeader.EMPTY, names),
-                                                        TIMEOUT)
-                                                .thenApply(Response::take)
-                                                .thenApply(
-                                                        its ->
-                                                                its.isSuccess()
-                                                                        && answer.complete(
-                                                                                its.body())))
-                        .toArray(CompletableFuture<?>[]::new);
-        clock.awaitEnd(CompletableFuture.anyOf(answer, CompletableFuture.allOf(calls)), TIMEOUT);
+        var calls = Futures.allOf(controllers.stream().map(it -> ask(it, names, answer)));
+        clock.awaitEnd(CompletableFuture.anyOf(answer, calls), TIMEOUT);
         if (!answer.isDone()) {
             throw new IOException("no leading controller answers");
         }
         return SyncStateData.fromJson(answer.join());
+    }
+
+    private CompletableFuture<?> ask(
+            String controller, byte[] names, CompletableFuture<byte[]> first) {
+        var request = RemotingCommand.request(RequestCode.CONTROLLER_GET_SYNC_STATE_DATA, names);
+        return client.ask(controller, request, TIMEOUT)
+                .thenApply(it -> it.isSuccess() && first.complete(it.body()));
     }
 
     /** Two logs that have the same record are equal before it. */

@@ -9,7 +9,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
@@ -144,11 +143,8 @@ final class AdministratorExchange {
     private void tell(String server) {
         informed.remove(server);
         askIn(REPEAT, server);
-        var request =
-                RemotingCommand.request(
-                        RequestCode.SHARE_ADMINISTRATORS, CommandHeader.EMPTY, report);
-        client.call(server, request, TIMEOUT)
-                .thenApply(Response::take)
+        var request = RemotingCommand.request(RequestCode.SHARE_ADMINISTRATORS, report);
+        client.ask(server, request, TIMEOUT)
                 .thenAcceptAsync(response -> answered(server, response), host.admin());
     }
 

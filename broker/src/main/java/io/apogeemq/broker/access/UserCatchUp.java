@@ -6,11 +6,11 @@ import static io.apogeemq.remoting.code.RequestCode.GET_NEWER_USERS;
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.member.MembersFile;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -166,18 +166,14 @@ final class UserCatchUp {
         if (!around.isSeeded().getAsBoolean() || !begin("")) {
             return;
         }
-        List<CompletableFuture<List<BrokerData>>> lists =
-                host.nameServers().stream().map(this::setsAt).toList();
-        CompletableFuture.allOf(lists.toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(
-                        () -> listed(lists.stream().map(CompletableFuture::join).toList()),
-                        host.admin());
+        Futures.all(host.nameServers().stream().map(this::setsAt).toList())
+                .thenAcceptAsync(this::listed, host.admin());
     }
 
     private CompletableFuture<List<BrokerData>> setsAt(String nameServer) {
-        var request = RemotingCommand.request(GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY);
-        return client.call(nameServer, request, LISTING_TIMEOUT)
-                .thenApply(it -> ClusterInfo.fromJson(Response.take(it).body()))
+        var request = RemotingCommand.request(GET_BROKER_CLUSTER_INFO);
+        return client.ask(nameServer, request, LISTING_TIMEOUT)
+                .thenApply(it -> ClusterInfo.fromJson(it.body()))
                 .thenApply(it -> List.copyOf(it.brokerAddrTable().values()))
                 .exceptionally(failure -> List.of());
     }
@@ -238,9 +234,8 @@ final class UserCatchUp {
             return;
         }
         CompletableFuture.supplyAsync(question, host.admin())
-                .thenApply(it -> RemotingCommand.request(GET_NEWER_USERS, CommandHeader.EMPTY, it))
-                .thenCompose(it -> client.call(broker, it, TIMEOUT))
-                .thenApply(Response::take)
+                .thenApply(it -> RemotingCommand.request(GET_NEWER_USERS, it))
+                .thenCompose(it -> client.ask(broker, it, TIMEOUT))
                 .thenAcceptAsync(it -> answered(broker, it, use), host.admin())
                 .whenComplete((done, failure) -> busyUntilNanos.remove(broker));
     }

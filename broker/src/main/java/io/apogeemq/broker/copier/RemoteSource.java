@@ -5,7 +5,6 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
@@ -63,8 +62,7 @@ final class RemoteSource implements Source {
                         mustConfirm,
                         closed);
         return askMaster(
-                RemotingCommand.request(
-                        RequestCode.HOLD_FOR_COPY, CommandHeader.EMPTY, hold.toJson()),
+                RemotingCommand.request(RequestCode.HOLD_FOR_COPY, hold.toJson()),
                 answer -> answer.bodyAs(QueueBounds.class));
     }
 
@@ -111,7 +109,7 @@ final class RemoteSource implements Source {
         }
         return ask(
                 addresses.get(Math.floorMod(lookups++, addresses.size())),
-                RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY),
+                RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO),
                 LOOKUP_TIMEOUT,
                 answer -> adoptMaster(ClusterInfo.fromJson(answer.body())));
     }
@@ -131,8 +129,7 @@ final class RemoteSource implements Source {
             RemotingCommand request,
             Duration timeout,
             Function<Response, T> decode) {
-        return client.call(address, request, timeout)
-                .thenApply(Response::take)
+        return client.ask(address, request, timeout)
                 .thenApply(
                         answer -> {
                             if (!answer.isSuccess()) {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.failover;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
@@ -208,14 +209,11 @@ final class ControllerClient {
     }
 
     private CompletableFuture<Void> askAll() {
-        return CompletableFuture.allOf(
-                controllers.stream().map(this::askForLeader).toArray(CompletableFuture<?>[]::new));
+        return Futures.allOf(controllers.stream().map(this::askForLeader));
     }
 
     private CompletableFuture<Void> askForLeader(String controller) {
-        RemotingCommand request =
-                RemotingCommand.request(
-                        RequestCode.CONTROLLER_GET_METADATA_INFO, CommandHeader.EMPTY);
+        RemotingCommand request = RemotingCommand.request(RequestCode.CONTROLLER_GET_METADATA_INFO);
         return client.call(controller, request, timeout())
                 .whenComplete((any, failure) -> noteReach(controller, failure))
                 .thenApply(Response::take)
@@ -252,8 +250,7 @@ final class ControllerClient {
 
     private Response call(String address, RemotingCommand request) throws IOException {
         Duration timeout = timeout();
-        CompletableFuture<Response> answer =
-                client.call(address, request, timeout).thenApply(Response::take);
+        CompletableFuture<Response> answer = client.ask(address, request, timeout);
         awaitEnd(answer, timeout.plus(TIMEOUT));
         if (!answer.isDone()) {
             throw new IOException("no answer from controller '" + address + "' in time");

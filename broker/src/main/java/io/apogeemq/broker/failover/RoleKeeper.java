@@ -11,7 +11,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
@@ -419,8 +418,7 @@ public final class RoleKeeper implements AutoCloseable {
         for (String nameServer : broker.nameServersWhileWaiting()) {
             client.oneway(
                     nameServer,
-                    RemotingCommand.request(
-                            RequestCode.REPORT_WAITING, CommandHeader.EMPTY, report.toJson()));
+                    RemotingCommand.request(RequestCode.REPORT_WAITING, report.toJson()));
         }
     }
 

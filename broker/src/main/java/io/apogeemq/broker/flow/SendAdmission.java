@@ -1,5 +1,6 @@
 package io.apogeemq.broker.flow;
 
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -94,8 +95,7 @@ final class SendAdmission implements RequestProcessor, AutoCloseable {
     }
 
     private CompletableFuture<Void> stopLanes() {
-        return CompletableFuture.allOf(
-                gates.lanes().map(SendLane::stop).toArray(CompletableFuture<?>[]::new));
+        return Futures.allOf(gates.lanes().map(SendLane::stop));
     }
 
     /** Stores the one-way sends that still wait. Call after the connections are closed. */

@@ -7,6 +7,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.query.RealQueue;
 import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.MessageQueue;
@@ -112,29 +113,21 @@ final class ClientRelay {
             return;
         }
         Map<String, SortedMap<MessageQueue, Long>> offsets = new ConcurrentHashMap<>();
-        CompletableFuture.allOf(
-                        members.stream()
-                                .map(
-                                        member ->
-                                                offsetsOf(member, asked)
-                                                        .thenAccept(
-                                                                table ->
-                                                                        offsets.put(
-                                                                                member.clientId(),
-                                                                                table)))
-                                .toArray(CompletableFuture[]::new))
+        Futures.allOf(members.stream().map(it -> askForOffsets(it, asked, offsets)))
                 .whenComplete((all, failure) -> answerOffsets(members, offsets, reply));
     }
 
-    private static CompletableFuture<SortedMap<MessageQueue, Long>> offsetsOf(
-            ConsumerMember member, GetConsumerStatusRequestHeader asked) {
+    private static CompletableFuture<Void> askForOffsets(
+            ConsumerMember member,
+            GetConsumerStatusRequestHeader asked,
+            Map<String, SortedMap<MessageQueue, Long>> offsets) {
         return member.connection()
                 .call(
                         RemotingCommand.request(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, asked),
                         STATUS_TIMEOUT)
                 .thenApply(Response::take)
-                .thenApply(
-                        it -> it.requireSuccess().bodyAs(ConsumerStatus.class).messageQueueTable());
+                .thenApply(it -> it.requireSuccess().bodyAs(ConsumerStatus.class))
+                .thenAccept(it -> offsets.put(member.clientId(), it.messageQueueTable()));
     }
 
     private static void answerOffsets(

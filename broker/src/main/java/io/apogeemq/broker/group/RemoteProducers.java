@@ -100,11 +100,8 @@ public final class RemoteProducers {
         }
         long bytes = (long) REQUEST_BYTES + body.length;
         count(member, bytes);
-        return client.call(member, RemotingCommand.request(code, header, body), timeout)
-                .thenApply(
-                        answer ->
-                                Optional.of(Response.take(answer))
-                                        .filter(RemoteProducers::hasProducer))
+        return client.ask(member, RemotingCommand.request(code, header, body), timeout)
+                .thenApply(it -> Optional.of(it).filter(RemoteProducers::hasProducer))
                 .whenComplete((answer, failure) -> count(member, -bytes))
                 .exceptionallyCompose(
                         failure ->

@@ -1,8 +1,6 @@
 package io.apogeemq.broker.group;
 
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.client.Caller;
-import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
@@ -30,29 +28,15 @@ public interface TopicRoutes {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         var header = new GetRouteInfoRequestHeader(topic, true, "", false);
-        return client.call(
-                        addresses.get(index),
-                        RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
-                        Duration.ofSeconds(1)) // a client waits three seconds for the assignment
-                .handle(
-                        (answer, failure) ->
-                                failure == null
-                                        ? read(Response.take(answer))
-                                        : Optional.<TopicRouteData>empty())
+        var request = RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header);
+        // A client waits three seconds for the assignment.
+        return client.ask(addresses.get(index), request, Duration.ofSeconds(1))
+                .thenApply(it -> Optional.of(TopicRouteData.fromJson(it.requireSuccess().body())))
+                .exceptionally(refusedOrUnreadable -> Optional.empty())
                 .thenCompose(
                         route ->
                                 route.isPresent()
                                         ? CompletableFuture.completedFuture(route)
                                         : ask(addresses, index + 1, client, topic));
-    }
-
-    private static Optional<TopicRouteData> read(Response answer) {
-        try {
-            return answer.isSuccess()
-                    ? Optional.of(TopicRouteData.fromJson(answer.body()))
-                    : Optional.empty();
-        } catch (MqException e) { // an unreadable route is an unknown one
-            return Optional.empty();
-        }
     }
 }

@@ -5,7 +5,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,8 +56,7 @@ public final class BrokerCalls {
 
     private Response await(String address, RemotingCommand request) throws IOException {
         try {
-            return Response.take(
-                    clock.await(client.call(address, request, timeout), timeout.multipliedBy(2)));
+            return clock.await(client.ask(address, request, timeout), timeout.multipliedBy(2));
         } catch (CompletionException e) {
             throw new IOException(
                     "no answer from broker '" + address + "': " + e.getCause().getMessage(), e);
@@ -76,8 +74,7 @@ public final class BrokerCalls {
 
     /** The same for a request with a body. */
     public byte[] body(String address, int requestCode, byte[] sent) throws IOException {
-        Response response =
-                call(address, RemotingCommand.request(requestCode, CommandHeader.EMPTY, sent));
+        Response response = call(address, RemotingCommand.request(requestCode, sent));
         if (!response.isSuccess()) {
             throw new IOException(
                     "broker '"

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
@@ -133,9 +132,7 @@ public final class GroupMembers {
     private Map<Long, String> askForAll(String nameServer, String brokerName) throws IOException {
         Response response =
                 calls.call(
-                        nameServer,
-                        RemotingCommand.request(
-                                RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY));
+                        nameServer, RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO));
         if (response.isUnsupported()) {
             return Map.of(); // asking again can't help
         }

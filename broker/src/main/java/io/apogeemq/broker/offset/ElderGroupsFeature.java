@@ -5,12 +5,12 @@ import io.apogeemq.broker.group.TopicRoutes;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
@@ -46,6 +46,9 @@ public final class ElderGroupsFeature implements TopicChangeListener {
 
     /** @param starts the first offset of each queue that was empty, by its id */
     private record Opened(String topic, Map<Integer, Long> starts, int tries, long dueNanos) {}
+
+    /** The groups that have offsets on another broker. */
+    private record Readers(Map<String, List<OffsetRow>> byTopic) {}
 
     private final FeatureHost host;
     private final ConsumerOffsets offsets;
@@ -107,38 +110,19 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                         .toList();
         byte[] names = TopicList.of(due.stream().map(Opened::topic).toList()).toJson();
         // Each broker is asked once for all topics of a round.
-        Map<String, CompletableFuture<Map<String, List<String>>>> asked = new ConcurrentHashMap<>();
-        Function<String, CompletableFuture<Map<String, List<String>>>> groupsAt =
-                broker -> asked.computeIfAbsent(broker, it -> groupsByTopic(it, names));
-        round =
-                CompletableFuture.allOf(
-                        due.stream()
-                                .map(
-                                        it ->
-                                                ask(it, groupsAt)
-                                                        .whenComplete(
-                                                                (done, failure) ->
-                                                                        end(it, failure)))
-                                .toArray(CompletableFuture<?>[]::new));
+        Map<String, CompletableFuture<Readers>> asked = new ConcurrentHashMap<>();
+        Function<String, CompletableFuture<Readers>> readersAt =
+                broker -> asked.computeIfAbsent(broker, it -> ask(it, names));
+        round = Futures.allOf(due.stream().map(it -> startGroups(it, readersAt)));
     }
 
-    private CompletableFuture<Void> ask(
-            Opened opened,
-            Function<String, CompletableFuture<Map<String, List<String>>>> groupsAt) {
+    private CompletableFuture<Void> startGroups(
+            Opened opened, Function<String, CompletableFuture<Readers>> readersAt) {
+        Function<String, CompletableFuture<Void>> startThoseOf =
+                broker -> readersAt.apply(broker).thenAccept(it -> start(opened, it));
         return routes.find(opened.topic)
-                .thenCompose(
-                        route ->
-                                CompletableFuture.allOf(
-                                        otherBrokers(route).stream()
-                                                .map(groupsAt)
-                                                .map(
-                                                        it ->
-                                                                it.thenAccept(
-                                                                        groups ->
-                                                                                start(
-                                                                                        opened,
-                                                                                        groups)))
-                                                .toArray(CompletableFuture<?>[]::new)));
+                .thenCompose(it -> Futures.allOf(otherBrokers(it).stream().map(startThoseOf)))
+                .whenComplete((done, failure) -> end(opened, failure));
     }
 
     private List<String> otherBrokers(Optional<TopicRouteData> route) {
@@ -148,37 +132,24 @@ public final class ElderGroupsFeature implements TopicChangeListener {
     }
 
     /** RocketMQ ignores the topics, and sends all offsets. */
-    private CompletableFuture<Map<String, List<String>>> groupsByTopic(
-            String address, byte[] topics) {
+    private CompletableFuture<Readers> ask(String address, byte[] topics) {
+        var request = RemotingCommand.request(RequestCode.GET_ALL_CONSUMER_OFFSET, topics);
         return host.client()
-                .call(
-                        address,
-                        RemotingCommand.request(
-                                RequestCode.GET_ALL_CONSUMER_OFFSET, CommandHeader.EMPTY, topics),
-                        TIMEOUT)
-                .thenApply(answer -> body(address, Response.take(answer)))
-                .thenApplyAsync(
-                        body ->
-                                OffsetRow.allOf(ConsumerOffsetTable.fromJson(body), Map.of())
-                                        .stream()
-                                        .collect(
-                                                Collectors.groupingBy(
-                                                        OffsetRow::topic,
-                                                        Collectors.mapping(
-                                                                OffsetRow::group,
-                                                                Collectors.toList()))),
-                        host.admin());
+                .ask(address, request, TIMEOUT)
+                .thenApplyAsync(it -> readersIn(address, it), host.admin());
     }
 
-    private static byte[] body(String address, Response answer) {
+    private static Readers readersIn(String address, Response answer) {
         if (!answer.isSuccess()) {
             throw new IllegalStateException("broker " + address + " refuses: " + answer.remark());
         }
-        return answer.body();
+        var rows = OffsetRow.allOf(ConsumerOffsetTable.fromJson(answer.body()), Map.of());
+        return new Readers(rows.stream().collect(Collectors.groupingBy(OffsetRow::topic)));
     }
 
-    private void start(Opened opened, Map<String, List<String>> groupsByTopic) {
-        for (String group : groupsByTopic.getOrDefault(opened.topic, List.of())) {
+    private void start(Opened opened, Readers readers) {
+        for (OffsetRow row : readers.byTopic.getOrDefault(opened.topic, List.of())) {
+            String group = row.group();
             opened.starts.forEach(
                     (queueId, begin) -> {
                         if (opened.equals(pending.get(opened.topic))

@@ -7,11 +7,11 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.group.TopicRoutes;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupStart;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
@@ -178,11 +178,9 @@ public final class FirstOffsets {
 
     private CompletableFuture<List<View>> askOthers(
             String group, String topic, Optional<TopicRouteData> route) {
-        var views = CompletableFuture.completedFuture(Stream.<View>empty());
-        for (String address : route.map(it -> otherSets(it, host.identity())).orElse(List.of())) {
-            views = views.thenCombine(ask(address, group, topic), Stream::concat);
-        }
-        return views.thenApply(Stream::toList);
+        List<String> sets = route.map(it -> otherSets(it, host.identity())).orElse(List.of());
+        return Futures.all(sets.stream().map(it -> ask(it, group, topic)).toList())
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
     /** The master of each other replica set of the cluster, or a slave if that is away. */
@@ -196,20 +194,13 @@ public final class FirstOffsets {
                 .toList();
     }
 
-    private CompletableFuture<Stream<View>> ask(String address, String group, String topic) {
+    private CompletableFuture<Optional<View>> ask(String address, String group, String topic) {
         var header = new QueryConsumerOffsetRequestHeader(group, topic, 0, false);
         return host.client()
-                .call(
-                        address,
-                        RemotingCommand.request(RequestCode.GET_GROUP_START, header),
-                        TIMEOUT)
-                .thenApply(Response::take)
+                .ask(address, RemotingCommand.request(RequestCode.GET_GROUP_START, header), TIMEOUT)
                 .thenApply(
-                        it ->
-                                it.isSuccess()
-                                        ? Stream.of(View.read(WireJson.object(it.body())))
-                                        : Stream.<View>empty())
-                .exceptionally(silent -> Stream.empty());
+                        it -> Optional.of(View.read(WireJson.object(it.requireSuccess().body()))))
+                .exceptionally(refusedOrSilent -> Optional.empty());
     }
 
     /** Handles GET_GROUP_START. */

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -74,9 +73,7 @@ final class GatewayLink {
             long askedNanos = clock.nanoTime();
             probe =
                     connection
-                            .call(
-                                    RemotingCommand.request(PROBE_CODE, CommandHeader.EMPTY),
-                                    PROBE_TIMEOUT)
+                            .call(RemotingCommand.request(PROBE_CODE), PROBE_TIMEOUT)
                             .handleAsync(
                                     (answer, failure) -> {
                                         probe = null;

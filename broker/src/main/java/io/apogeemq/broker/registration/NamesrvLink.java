@@ -306,11 +306,10 @@ final class NamesrvLink {
      */
     private void fetchZone() {
         var header = new GetRouteInfoRequestHeader(identity.brokerName(), true, "", false);
-        client.call(
+        client.ask(
                         address,
                         RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
                         config.timeout())
-                .thenApply(Response::take)
                 .thenApply(it -> it.isSuccess() ? zoneIn(TopicRouteData.fromJson(it.body())) : "")
                 .whenComplete((zone, failure) -> onScheduler(() -> zoneFetched(zone, failure)));
     }
@@ -338,11 +337,10 @@ final class NamesrvLink {
     /** No route must lack a master while the lead moves as planned. */
     private void lookForSuccessor() {
         var header = new BrokerNameHeader(identity.clusterName(), identity.brokerName());
-        client.call(
+        client.ask(
                         address,
                         RemotingCommand.request(RequestCode.GET_BROKER_MEMBER_GROUP, header),
                         HEARTBEAT) // 4.9 never answers
-                .thenApply(Response::take)
                 .thenApply(
                         answer ->
                                 BrokerMemberGroup.fromJson(answer.body())

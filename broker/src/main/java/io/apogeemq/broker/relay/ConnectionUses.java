@@ -1,5 +1,6 @@
 package io.apogeemq.broker.relay;
 
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
@@ -80,7 +81,7 @@ final class ConnectionUses {
 
     /** Completes when each io thread has done that, and so has left the handlers that it was in. */
     CompletableFuture<Void> closeAllButProducers(boolean keepsConsumers) {
-        return CompletableFuture.allOf(
+        return Futures.allOf(
                 uses.keySet().stream()
                         .sorted(
                                 Comparator.comparing(
@@ -89,8 +90,7 @@ final class ConnectionUses {
                                 it ->
                                         CompletableFuture.runAsync(
                                                 () -> closeOrKeep(it, keepsConsumers),
-                                                it.ioThread()))
-                        .toArray(CompletableFuture[]::new));
+                                                it.ioThread())));
     }
 
     private void closeOrKeep(Connection connection, boolean keepsConsumers) {

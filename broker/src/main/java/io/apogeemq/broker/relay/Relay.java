@@ -3,6 +3,7 @@ package io.apogeemq.broker.relay;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.PassedOn;
 import io.apogeemq.remoting.code.Reason;
@@ -14,7 +15,6 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -184,9 +184,7 @@ public final class Relay implements AutoCloseable {
     private void drain(Stream<Line> lines, Duration patience) {
         isDraining = true;
         clock.awaitEnd(
-                CompletableFuture.allOf(
-                        lines.map(it -> it.drain(patience)).toArray(CompletableFuture[]::new)),
-                patience.plus(DRAIN_TIME));
+                Futures.allOf(lines.map(it -> it.drain(patience))), patience.plus(DRAIN_TIME));
     }
 
     @Override

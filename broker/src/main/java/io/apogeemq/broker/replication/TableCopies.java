@@ -16,7 +16,6 @@ import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.DataVersion;
@@ -280,9 +279,7 @@ public final class TableCopies implements AutoCloseable {
                                 DataVersion.NONE);
         String master = link.master().address();
         BrokerCalls calls = link.calls(TIMEOUT);
-        RemotingCommand request =
-                RemotingCommand.request(
-                        RequestCode.COPY_TABLES, CommandHeader.EMPTY, known.toJson());
+        RemotingCommand request = RemotingCommand.request(RequestCode.COPY_TABLES, known.toJson());
         Response response = calls.call(master, request);
         if (response.isUnsupported()) {
             PeerTables peer = new PeerTables(calls);

@@ -5,6 +5,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.TopicRoutes;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Deadline;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -83,7 +84,7 @@ final class ClosedMasterRetries {
         var round = new Round();
         for (int from = 0; from < names.size(); from += BATCH) {
             List<String> batch = names.subList(from, Math.min(names.size(), from + BATCH));
-            done = done.thenCompose(any -> all(batch.stream().map(round::judge)));
+            done = done.thenCompose(any -> Futures.allOf(batch.stream().map(round::judge)));
         }
         return done.thenRunAsync(() -> publish(round.takenElsewhere), host.admin())
                 .whenComplete((any, failure) -> isLooking.set(false));
@@ -94,10 +95,6 @@ final class ClosedMasterRetries {
             leftToOthers = found;
             topics.renewRoutes();
         }
-    }
-
-    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> parts) {
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new));
     }
 
     private Stream<BrokerData> otherWritableMasters(Optional<TopicRouteData> route) {
@@ -125,7 +122,7 @@ final class ClosedMasterRetries {
             return routes.find(topic)
                     .thenCompose(
                             route ->
-                                    all(
+                                    Futures.allOf(
                                             otherWritableMasters(route)
                                                     .map(it -> noteIfOpen(it, topic))));
         }

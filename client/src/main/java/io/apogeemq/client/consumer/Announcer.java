@@ -6,7 +6,6 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.heartbeat.CheckClientConfigBody;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
@@ -134,8 +133,7 @@ final class Announcer {
         return connections
                 .call(
                         address,
-                        RemotingCommand.request(
-                                RequestCode.CHECK_CLIENT_CONFIG, CommandHeader.EMPTY, question),
+                        RemotingCommand.request(RequestCode.CHECK_CLIENT_CONFIG, question),
                         connections.requestTimeout())
                 .thenApply(
                         response -> {

@@ -12,7 +12,6 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lite.LiteSubscription;
 import io.apogeemq.remoting.protocol.lite.LiteSubscription.Action;
@@ -258,9 +257,7 @@ public final class LiteSubscriptions {
     private CompletableFuture<Optional<Throwable>> tell(String master, LiteSubscription change) {
         return CompletableFuture.completedFuture(
                         RemotingCommand.request(
-                                RequestCode.LITE_SUBSCRIPTION_CTL,
-                                CommandHeader.EMPTY,
-                                change.toRequestBody()))
+                                RequestCode.LITE_SUBSCRIPTION_CTL, change.toRequestBody()))
                 .thenCompose(
                         request -> connections.call(master, request, connections.requestTimeout()))
                 .thenAccept(

@@ -3,6 +3,7 @@ package io.apogeemq.client.offset;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -75,10 +76,9 @@ public final class RemoteOffsets implements ConsumeOffsets {
     }
 
     private CompletableFuture<Void> commitEach(Map<MessageQueue, Long> offsets) {
-        return CompletableFuture.allOf(
+        return Futures.allOf(
                 offsets.entrySet().stream()
-                        .map(offset -> commit(offset.getKey(), offset.getValue()))
-                        .toArray(CompletableFuture<?>[]::new));
+                        .map(offset -> commit(offset.getKey(), offset.getValue())));
     }
 
     /** Stores an offset and completes when the broker confirms it. */

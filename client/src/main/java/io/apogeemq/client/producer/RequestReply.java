@@ -8,6 +8,7 @@ import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.error.TimedOutException;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -194,12 +195,11 @@ final class RequestReply {
 
     /** Every broker has the reply topic. Its route stays cached, so heartbeats go to all of them. */
     private CompletableFuture<Void> findAllBrokers(TopicRoute route) {
-        return CompletableFuture.allOf(
+        return Futures.allOf(
                 route.data().brokerDatas().stream()
                         .map(BrokerData::cluster)
                         .distinct()
-                        .map(cluster -> connections.routes().route(TopicName.replyTopic(cluster)))
-                        .toArray(CompletableFuture[]::new));
+                        .map(cluster -> connections.routes().route(TopicName.replyTopic(cluster))));
     }
 
     /**

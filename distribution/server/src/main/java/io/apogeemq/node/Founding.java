@@ -1,11 +1,11 @@
 package io.apogeemq.node;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -208,20 +209,15 @@ public final class Founding implements AutoCloseable {
     private Map<String, NodeState> ask(List<String> nodes) {
         Map<String, NodeState> answers = new ConcurrentHashMap<>();
         var found = new CompletableFuture<Void>();
-        CompletableFuture<?>[] calls =
-                nodes.stream()
-                        .map(
-                                peer ->
-                                        ask(peer)
-                                                .thenAccept(
-                                                        answer -> {
-                                                            answers.put(peer, answer);
-                                                            if (answer.hasControllerData()) {
-                                                                found.complete(null);
-                                                            }
-                                                        }))
-                        .toArray(CompletableFuture<?>[]::new);
-        clock.awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(calls)), TIMEOUT);
+        BiConsumer<String, NodeState> hear =
+                (peer, answer) -> {
+                    answers.put(peer, answer);
+                    if (answer.hasControllerData()) {
+                        found.complete(null);
+                    }
+                };
+        var calls = nodes.stream().map(peer -> ask(peer).thenAccept(it -> hear.accept(peer, it)));
+        clock.awaitEnd(CompletableFuture.anyOf(found, Futures.allOf(calls)), TIMEOUT);
         return Map.copyOf(answers);
     }
 
@@ -229,9 +225,8 @@ public final class Founding implements AutoCloseable {
         if (peer.equals(node.get().name())) {
             return CompletableFuture.completedFuture(state());
         }
-        var request = RemotingCommand.request(RequestCode.GET_NODE_STATE, CommandHeader.EMPTY);
-        return client.call(ClusterPlan.nameServerOf(peer), request, TIMEOUT)
-                .thenApply(Response::take)
+        var request = RemotingCommand.request(RequestCode.GET_NODE_STATE);
+        return client.ask(ClusterPlan.nameServerOf(peer), request, TIMEOUT)
                 .thenApply(it -> stateIn(it.requireSuccess(), peer));
     }
 

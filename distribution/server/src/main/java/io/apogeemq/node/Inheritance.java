@@ -4,13 +4,12 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.config.ArchiveKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.client.Caller;
-import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
@@ -71,30 +70,18 @@ final class Inheritance {
                 AccessConfig.of(config.values()).innerCredentials().orElse(Credentials.NONE);
         List<Map<String, String>> answers = new CopyOnWriteArrayList<>();
         try (Caller client = machine.signingWith(own).client()) {
-            CompletableFuture<?>[] calls =
+            var calls =
                     members.stream()
                             .filter(it -> !it.equals(config.identity().address()))
-                            .map(
-                                    it ->
-                                            client.call(
-                                                    it,
-                                                    RemotingCommand.request(
-                                                            RequestCode.GET_BROKER_CONFIG,
-                                                            CommandHeader.EMPTY),
-                                                    TIMEOUT))
-                            .map(it -> it.thenApply(Response::take))
-                            .map(
-                                    it ->
-                                            it.thenApply(
-                                                    answer ->
-                                                            answer.isSuccess()
-                                                                    && answers.add(
-                                                                            PropertiesText.read(
-                                                                                    answer
-                                                                                            .body()))))
-                            .toArray(CompletableFuture<?>[]::new);
-            machine.clock().awaitEnd(CompletableFuture.allOf(calls), TIMEOUT);
+                            .map(it -> settingsOf(it, client).thenAccept(answers::add));
+            machine.clock().awaitEnd(Futures.allOf(calls), TIMEOUT);
         }
         return List.copyOf(answers);
+    }
+
+    private static CompletableFuture<? extends Map<String, String>> settingsOf(
+            String member, Caller client) {
+        return client.ask(member, RemotingCommand.request(RequestCode.GET_BROKER_CONFIG), TIMEOUT)
+                .thenApply(it -> PropertiesText.read(it.requireSuccess().body()));
     }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.node;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.node.NodeMember.Orders;
 import io.apogeemq.remoting.machine.Machine;
@@ -289,11 +290,10 @@ public final class NodeBrokers implements AutoCloseable {
 
         @Override
         public CompletableFuture<?> allReleased() {
-            return CompletableFuture.allOf(
+            return Futures.allOf(
                     members.values().stream()
                             .filter(it -> it.broker().isPresent())
-                            .map(it -> CompletableFuture.anyOf(it.released, it.ended))
-                            .toArray(CompletableFuture<?>[]::new));
+                            .map(it -> CompletableFuture.anyOf(it.released, it.ended)));
         }
 
         @Override

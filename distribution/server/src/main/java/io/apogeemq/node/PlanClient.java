@@ -1,10 +1,10 @@
 package io.apogeemq.node;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
@@ -61,7 +61,7 @@ public final class PlanClient {
 
     /** What this controller has. The leader's is the newest. */
     public CompletableFuture<StoredPlan> planAt(String controller) {
-        return ask(controller, RemotingCommand.request(RequestCode.GET_PLAN, CommandHeader.EMPTY))
+        return ask(controller, RemotingCommand.request(RequestCode.GET_PLAN))
                 .thenApply(it -> it.bodyAs(StoredPlan.class));
     }
 
@@ -82,23 +82,22 @@ public final class PlanClient {
     Map<String, NodeState> states(List<String> nodes) {
         Map<String, NodeState> states = new ConcurrentHashMap<>();
         clock.awaitEnd(
-                CompletableFuture.allOf(
+                Futures.allOf(
                         nodes.stream()
-                                .map(node -> stateOf(node).thenAccept(it -> states.put(node, it)))
-                                .toArray(CompletableFuture<?>[]::new)),
+                                .map(node -> stateOf(node).thenAccept(it -> states.put(node, it)))),
                 TIMEOUT);
         return new TreeMap<>(states);
     }
 
     CompletableFuture<NodeState> stateOf(String node) {
-        var request = RemotingCommand.request(RequestCode.GET_NODE_STATE, CommandHeader.EMPTY);
+        var request = RemotingCommand.request(RequestCode.GET_NODE_STATE);
         return ask(ClusterPlan.nameServerOf(node), request)
                 .thenApply(it -> it.bodyAs(NodeState.class));
     }
 
     CompletableFuture<ControllerMetadataResponseHeader> groupAt(String controller) {
         int code = RequestCode.CONTROLLER_GET_METADATA_INFO;
-        return ask(controller, RemotingCommand.request(code, CommandHeader.EMPTY))
+        return ask(controller, RemotingCommand.request(code))
                 .thenApply(it -> it.fields().as(ControllerMetadataResponseHeader.class));
     }
 
@@ -122,7 +121,7 @@ public final class PlanClient {
     }
 
     private CompletableFuture<Response> send(String address, int code, byte[] body) {
-        return ask(address, RemotingCommand.request(code, CommandHeader.EMPTY, body));
+        return ask(address, RemotingCommand.request(code, body));
     }
 
     private CompletableFuture<Response> ask(String address, RemotingCommand request) {

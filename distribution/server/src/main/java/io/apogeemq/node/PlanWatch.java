@@ -1,6 +1,7 @@
 package io.apogeemq.node;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.io.DurableFiles;
@@ -169,8 +170,7 @@ public final class PlanWatch implements AutoCloseable {
     }
 
     private CompletableFuture<Void> askAll(Function<String, CompletableFuture<?>> question) {
-        return CompletableFuture.allOf(
-                node.plan().nodes().stream().map(question).toArray(CompletableFuture<?>[]::new));
+        return Futures.allOf(node.plan().nodes().stream().map(question));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")

@@ -45,8 +45,7 @@ final class ReplacementRecords {
                 RemotingCommand.request(
                         RequestCode.GET_KVLIST_BY_NAMESPACE,
                         new GetKvListByNamespaceRequestHeader(Replacements.NAMESPACE));
-        return client.call(ClusterPlan.nameServerOf(peer), request, TIMEOUT)
-                .thenApply(Response::take)
+        return client.ask(ClusterPlan.nameServerOf(peer), request, TIMEOUT)
                 .thenAccept(response -> heard(peer, response));
     }
 

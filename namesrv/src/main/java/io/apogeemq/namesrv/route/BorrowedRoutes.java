@@ -138,10 +138,10 @@ record BorrowedRoutes(Map<String, String> lenders, Caller caller, Clock clock) {
         for (String lender : new TreeSet<>(lenders.values())) {
             calls.put(
                     lender,
-                    caller.call(lender, RemotingCommand.request(code, marked), TIMEOUT)
+                    caller.ask(lender, RemotingCommand.request(code, marked), TIMEOUT)
                             .thenApply(
                                     it ->
-                                            Optional.of(Response.take(it))
+                                            Optional.of(it)
                                                     .filter(BorrowedRoutes::isAnswer)
                                                     .map(read))
                             .exceptionally(silent -> Optional.empty()));

@@ -1,7 +1,6 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.RemotingException;
@@ -42,9 +41,7 @@ public final class LifeCheck {
         }
         // Any request will do: "not supported" is a response too.
         connection
-                .call(
-                        RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, CommandHeader.EMPTY),
-                        TIMEOUT)
+                .call(RemotingCommand.request(RequestCode.BROKER_HEARTBEAT), TIMEOUT)
                 .whenComplete(
                         (response, failure) -> {
                             if (response != null) {

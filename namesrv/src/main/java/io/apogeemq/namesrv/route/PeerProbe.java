@@ -37,12 +37,8 @@ final class PeerProbe<T> {
             Function<Response, T> read) {
         if (asked == null) {
             asked =
-                    caller.call(address, request.get(), TIMEOUT)
-                            .thenApply(
-                                    it ->
-                                            Optional.of(Response.take(it))
-                                                    .filter(Response::isSuccess)
-                                                    .map(read));
+                    caller.ask(address, request.get(), TIMEOUT)
+                            .thenApply(it -> Optional.of(it).filter(Response::isSuccess).map(read));
         }
     }
 

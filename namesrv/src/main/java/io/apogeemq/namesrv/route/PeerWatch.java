@@ -7,7 +7,6 @@ import io.apogeemq.namesrv.route.NodeFitness.Trouble;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
@@ -177,8 +176,7 @@ public final class PeerWatch implements AutoCloseable {
 
     private static RemotingCommand sickNodesRequest() {
         byte[] noSets = WireJson.bytes(out -> out.beginArray().endArray());
-        return RemotingCommand.request(
-                RequestCode.CONTROLLER_GET_SYNC_STATE_DATA, CommandHeader.EMPTY, noSets);
+        return RemotingCommand.request(RequestCode.CONTROLLER_GET_SYNC_STATE_DATA, noSets);
     }
 
     /** Only a leader with a majority gives one. */

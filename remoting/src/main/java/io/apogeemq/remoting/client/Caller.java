@@ -12,6 +12,12 @@ public interface Caller extends AutoCloseable {
     CompletableFuture<RemotingCommand> call(
             String address, RemotingCommand request, Duration timeout);
 
+    /** The same with a {@link Response}, which nobody has to release. */
+    default CompletableFuture<Response> ask(
+            String address, RemotingCommand request, Duration timeout) {
+        return call(address, request, timeout).thenApply(Response::take);
+    }
+
     /** Sends a request that gets no response. */
     void oneway(String address, RemotingCommand request);
 

@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.client;
 
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import java.time.Duration;
@@ -48,7 +47,7 @@ final class SilentPeers {
 
     private void probe(ChannelConnection connection) {
         long readsBefore = connection.reads();
-        connection.send(RemotingCommand.request(PROBE_CODE, CommandHeader.EMPTY));
+        connection.send(RemotingCommand.request(PROBE_CODE));
         connection
                 .ioThread()
                 .schedule(

@@ -53,6 +53,16 @@ public final class RemotingCommand {
         this.encoding = encoding;
     }
 
+    /** A request that has only its code. */
+    public static RemotingCommand request(int code) {
+        return request(code, CommandHeader.EMPTY);
+    }
+
+    /** A request that has only a body. */
+    public static RemotingCommand request(int code, byte[] body) {
+        return request(code, CommandHeader.EMPTY, body);
+    }
+
     /** A request without a body. */
     public static RemotingCommand request(int code, CommandHeader header) {
         return request(code, header, Unpooled.EMPTY_BUFFER);

@@ -10,7 +10,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
@@ -71,7 +70,7 @@ public record BrokerTrust(
         boolean asksForRules = demand == Demand.AUTHORIZATION;
         int code = asksForRules ? RequestCode.GET_ACCESS_STATE : RequestCode.WHO_AM_I;
         return (asksForRules ? unsigned.signingWith(credentials) : unsigned)
-                .call(address, RemotingCommand.request(code, CommandHeader.EMPTY), timeout)
+                .call(address, RemotingCommand.request(code), timeout)
                 .thenApply(
                         answer -> {
                             try {

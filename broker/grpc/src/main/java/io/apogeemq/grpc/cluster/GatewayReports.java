@@ -1,10 +1,10 @@
 package io.apogeemq.grpc.cluster;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
@@ -76,12 +76,7 @@ public final class GatewayReports implements AutoCloseable {
     /** The answers don't matter: Apache's brokers refuse the report, and the next one follows soon. */
     private void report(boolean isStopping) {
         byte[] body = body(process.vitalsOfGateway(), isStopping, MAX_REFUSALS);
-        Clock.SYSTEM.awaitEnd(
-                CompletableFuture.allOf(
-                        brokers.stream()
-                                .map(it -> send(it, body))
-                                .toArray(CompletableFuture[]::new)),
-                TIMEOUT);
+        Clock.SYSTEM.awaitEnd(Futures.allOf(brokers.stream().map(it -> send(it, body))), TIMEOUT);
     }
 
     /** Clients choose the names in refusals, and long ones must not silence the gateway. */
@@ -94,8 +89,7 @@ public final class GatewayReports implements AutoCloseable {
     }
 
     private CompletableFuture<Void> send(String broker, byte[] body) {
-        var request =
-                RemotingCommand.request(RequestCode.REPORT_GATEWAY, CommandHeader.EMPTY, body);
+        var request = RemotingCommand.request(RequestCode.REPORT_GATEWAY, body);
         return caller.call(broker, request, TIMEOUT).thenAccept(RemotingCommand::release);
     }
 

@@ -1,8 +1,8 @@
 package io.apogeemq.grpc.group;
 
 import com.google.protobuf.ByteString;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.grpc.call.Call;
-import io.apogeemq.grpc.call.Futures;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.call.Starts;
 import io.apogeemq.grpc.cluster.Route;

@@ -1,11 +1,11 @@
 package io.apogeemq.grpc.group;
 
 import apache.rocketmq.v2.Code;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicType;
 import io.apogeemq.grpc.call.Call;
-import io.apogeemq.grpc.call.Futures;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.cluster.Destination;
 import io.apogeemq.grpc.status.Refusal;

@@ -2,6 +2,7 @@ package io.apogeemq.broker.archive.read;
 
 import io.apogeemq.broker.archive.Chain;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.store.MessageReads;
@@ -173,10 +174,12 @@ final class KeySearch {
             }
             from = Math.max(to, from + 1);
         }
-        return CompletableFuture.allOf(
+        return Futures.allOf(
                 pieces.stream()
-                        .map(piece -> parts.fetches.start(chain.tenant(), () -> scan(index, piece)))
-                        .toArray(CompletableFuture<?>[]::new));
+                        .map(
+                                piece ->
+                                        parts.fetches.start(
+                                                chain.tenant(), () -> scan(index, piece))));
     }
 
     private boolean scan(ObjectIndex index, List<Block> piece) throws IOException {

@@ -71,8 +71,7 @@ final class PeerCalls {
             return CompletableFuture.failedFuture(failure("no address of member " + id));
         }
         var request = RemotingCommand.request(RequestCode.RAFT_MESSAGE, headers.apply(call), body);
-        return client.call(address, request, timeout)
-                .thenApply(Response::take)
+        return client.ask(address, request, timeout)
                 .thenApply(response -> bodyOf(response, call, address));
     }
 

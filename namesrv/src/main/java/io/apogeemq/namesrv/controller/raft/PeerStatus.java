@@ -4,7 +4,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.BoundBody;
 import java.time.Duration;
@@ -57,12 +56,11 @@ record PeerStatus(
     }
 
     static CompletableFuture<PeerStatus> ask(Caller client, String address, Duration timeout) {
-        var request = RemotingCommand.request(RequestCode.CONTROLLER_STATUS, CommandHeader.EMPTY);
-        return client.call(address, request, timeout).thenApply(PeerStatus::read);
+        var request = RemotingCommand.request(RequestCode.CONTROLLER_STATUS);
+        return client.ask(address, request, timeout).thenApply(PeerStatus::read);
     }
 
-    private static PeerStatus read(RemotingCommand received) {
-        Response response = Response.take(received);
+    private static PeerStatus read(Response response) {
         return response.isUnsupported()
                 ? UNSUPPORTED
                 : response.requireSuccess().bodyAs(PeerStatus.class);
