@@ -60,8 +60,7 @@ final class ConfigProcessor {
         } else {
             log.warn("settings changed; {} keys={}", remark, changes.keySet());
         }
-        reply.send(
-                RemotingCommand.response(ResponseCode.SUCCESS, remark.isEmpty() ? null : remark));
+        reply.succeedWithRemark(remark);
     }
 
     private static String text(RemotingCommand request) {
@@ -81,7 +80,7 @@ final class ConfigProcessor {
         try {
             return live.update(changes);
         } catch (ConfigException e) {
-            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, e.getMessage());
+            throw RequestRefused.invalid(e.getMessage());
         } catch (MqException e) {
             throw new RequestRefused(ResponseCode.SYSTEM_ERROR, e.getMessage());
         }

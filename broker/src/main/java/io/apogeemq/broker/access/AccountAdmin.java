@@ -45,7 +45,7 @@ final class AccountAdmin {
         reply.rights().note("username", name);
         reply.rights().note("admin", Boolean.toString(wanted.admin()));
         if (directory.view().table().isDeleted(name)) {
-            throw refused(
+            throw RequestRefused.illegalOperation(
                     "user '"
                             + name
                             + "' was deleted with 'mqadmin deleteUser': only 'createUser' brings it back");
@@ -69,7 +69,10 @@ final class AccountAdmin {
                         .filter(it -> !it.isEmpty() && !it.equals(Secret.MASK))
                         .map(Secret::of)
                         .or(() -> old.map(Account::secret))
-                        .orElseThrow(() -> refused("a new account needs a secretKey"));
+                        .orElseThrow(
+                                () ->
+                                        RequestRefused.illegalOperation(
+                                                "a new account needs a secretKey"));
         return new Account(
                 wanted.accessKey(),
                 secret,
@@ -129,7 +132,7 @@ final class AccountAdmin {
                 .findFirst()
                 .orElseThrow(
                         () ->
-                                refused(
+                                RequestRefused.illegalOperation(
                                         "that is no ACL file of this broker: 'clusterAclConfigVersion' lists them"));
     }
 
@@ -201,7 +204,7 @@ final class AccountAdmin {
         UserDirectory.View view = directory.view();
         if (view.table().row(name).isPresent()
                 || view.sourceOf(name).equals(UserDirectory.INITIAL_USER)) {
-            throw refused(
+            throw RequestRefused.illegalOperation(
                     "user '"
                             + name
                             + "' is not kept in an ACL file: use 'mqadmin updateUser' or 'deleteUser'");
@@ -220,11 +223,7 @@ final class AccountAdmin {
         return files.mainPath()
                 .orElseThrow(
                         () ->
-                                refused(
+                                RequestRefused.illegalOperation(
                                         "this broker reads no ACL file: set aclEnable=true, or use 'mqadmin createUser'"));
-    }
-
-    private static RequestRefused refused(String problem) {
-        return new RequestRefused(ResponseCode.ILLEGAL_OPERATION, problem);
     }
 }

@@ -8,7 +8,6 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Administrator;
 import io.apogeemq.remoting.access.AdministratorReport;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
 import java.time.Duration;
 import java.util.List;
@@ -98,8 +97,7 @@ final class Administrators {
                         .map(it -> Administrator.of(stored.toUser(it.secrets()), version))
                         .filter(it -> old.filter(it::isLike).isEmpty());
         if (news.isPresent() && old.isPresent() && keepsEndedPassword(old.get(), news.get())) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "this master has missed a change of user '%s'; try again in %d s"
                             .formatted(name, TIME_FOR_TOOLS.toSeconds()));
         }

@@ -3,7 +3,6 @@ package io.apogeemq.broker.access;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.user.PasswordComparison;
@@ -55,8 +54,7 @@ final class BlindPasswords {
                     blind(pointOf(asked.users())),
                     asked.other().isEmpty() ? "" : blind(decode(asked.other())));
         } catch (InvalidKeyException | IllegalArgumentException e) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "'other' must be what another broker has answered as 'own'");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK can't compute with " + CURVE, e);

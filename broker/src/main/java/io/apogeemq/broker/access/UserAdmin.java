@@ -7,7 +7,6 @@ import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.user.ListUsersRequestHeader;
@@ -66,8 +65,7 @@ final class UserAdmin {
                                         + "' existed with this password, and keeps its rules");
                     }
                     if (view.rules().user(name).isPresent()) {
-                        throw new RequestRefused(
-                                ResponseCode.ILLEGAL_OPERATION,
+                        throw RequestRefused.illegalOperation(
                                 "user '"
                                         + name
                                         + "' exists already: change it with 'mqadmin updateUser'");
@@ -150,8 +148,7 @@ final class UserAdmin {
             return secrets; // a repeated request
         }
         if (secrets.size() > 1 && !next.equals(secrets.get(1))) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "user '"
                             + user.name()
                             + "' has two passwords already: end the older one with 'mqadmin updateUser --finishRotation'");
@@ -185,7 +182,7 @@ final class UserAdmin {
         UserDirectory.View view = directory.view();
         Optional<User> user = view.rules().user(nameIn(request, reply));
         if (user.isPresent() && offersPasswordOf(user.get(), request.bodyBytes())) {
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, UserInfo.PASSWORD_MATCHES));
+            reply.succeedWithRemark(UserInfo.PASSWORD_MATCHES);
         } else {
             Answers.found(reply, user.map(it -> infoOf(view, it)));
         }
@@ -281,8 +278,7 @@ final class UserAdmin {
     }
 
     private static RequestRefused locked(String name) {
-        return new RequestRefused(
-                ResponseCode.ILLEGAL_OPERATION,
+        return RequestRefused.illegalOperation(
                 "no key of this broker opens the password of user '"
                         + name
                         + "': give it the same "

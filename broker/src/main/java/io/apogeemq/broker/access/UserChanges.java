@@ -194,8 +194,7 @@ final class UserChanges {
     StoredUser existing(UserDirectory.View view, String name) {
         User user = known(view, name);
         if (!view.sourceOf(name).isEmpty() && !isAdopted(view.sourceOf(name))) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "user '"
                             + name
                             + "' is an account of '"
@@ -234,8 +233,7 @@ final class UserChanges {
 
     List<String> seal(String name, List<Secret> secrets) {
         if (!outside.keys().canSeal()) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "this broker has no key to encrypt passwords with: set "
                             + UserSources.KEY_SETTINGS
                             + ", the same on its slaves, and restart");
@@ -313,13 +311,11 @@ final class UserChanges {
             Optional<UserTable.Row> row = table.row(entry.key());
             int growth = entry.value().length - row.map(UserTable.Row::bytes).orElse(0);
             if (row.isEmpty() && table.rows().size() >= MAX_USERS) {
-                throw new RequestRefused(
-                        ResponseCode.ILLEGAL_OPERATION,
+                throw RequestRefused.illegalOperation(
                         "a broker has at most " + MAX_USERS + " users: delete some first");
             }
             if (growth > 0 && table.bytes() + growth > MAX_TABLE_BYTES && !keepsRules(row, entry)) {
-                throw new RequestRefused(
-                        ResponseCode.ILLEGAL_OPERATION,
+                throw RequestRefused.illegalOperation(
                         "users and rules take at most "
                                 + (MAX_TABLE_BYTES >> 20)
                                 + " MiB: delete some, or cover many resources with a prefix like Topic:orders-*");

@@ -4,7 +4,6 @@ import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.store.LogProgress;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,8 +43,7 @@ public final class ChangeAcks implements Confirmations {
     public void requireReplicas() {
         Optional<String> why = obstacle.get();
         if (why.isPresent()) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE, "nothing was changed: " + why.get());
+            throw RequestRefused.unavailable("nothing was changed: " + why.get());
         }
         AckPolicy.require(replicas.get());
     }

@@ -124,8 +124,7 @@ final class ArchiveAdmin {
         var header = request.fields().as(ArchiveChangeHeader.class);
         core.state().confirmations().requireReplicas();
         if (!tryLock()) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "nothing was changed: the archive is slow or busy, try again");
         }
         boolean isChanged = true;
@@ -246,8 +245,7 @@ final class ArchiveAdmin {
                     "this store was restored from a backup, and deletes nothing before 'mqadmin archiveRelease'");
         }
         if (!journal.isFinal(0)) { // a master that may be deposed can't know which objects count
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "the other replicas have not confirmed this broker's log yet, try again");
         }
         archive.takeovers.requireNone();

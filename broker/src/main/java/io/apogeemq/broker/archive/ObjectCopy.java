@@ -7,7 +7,6 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
 import io.apogeemq.store.append.AppendReceipt;
@@ -226,8 +225,7 @@ final class ObjectCopy {
     }
 
     static RequestRefused unfinished(String topic, String why) {
-        return new RequestRefused(
-                ResponseCode.SYSTEM_BUSY,
+        return RequestRefused.busy(
                 "the adoption into topic '%s' is unfinished: %s. Run 'mqadmin archiveAdopt' again to continue it"
                         .formatted(topic, why));
     }

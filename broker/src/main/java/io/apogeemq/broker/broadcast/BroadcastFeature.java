@@ -25,7 +25,6 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -171,8 +170,7 @@ public final class BroadcastFeature {
         if (known.isEmpty()
                 && starts.groups().stream().filter(it -> it.startsWith(prefix)).count()
                         >= MAX_CLIENTS) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "group '%s' has had %d clients in the last ten minutes, which is the limit: stop those that keep restarting, or use more groups"
                             .formatted(parent, MAX_CLIENTS));
         }

@@ -12,7 +12,6 @@ import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -243,8 +242,7 @@ public final class CopyEngine implements AutoCloseable {
                         .filter(job -> !job.hasEnded() && job.isRedrive() == isRedrive)
                         .count();
         if (unended >= MAX_UNENDED) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     unended
                             + (isRedrive ? " redrives" : " copy jobs")
                             + " are running on this broker: wait for the end of one");
@@ -269,8 +267,7 @@ public final class CopyEngine implements AutoCloseable {
                                                 && starter.user().equals(starters.get(job.name())))
                         .count();
         if (own >= MAX_UNENDED / 2) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "user '%s' runs %d %s on this broker, which is its share: wait for the end of one"
                             .formatted(starter.user(), own, isRedrive ? "redrives" : "copy jobs"));
         }

@@ -4,7 +4,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
@@ -105,7 +104,8 @@ final class RemoteSource implements Source {
         List<String> addresses = nameServers.get();
         if (addresses.isEmpty()) {
             return CompletableFuture.failedFuture(
-                    unavailable("this broker knows no name server: set namesrvAddr"));
+                    RequestRefused.unavailable(
+                            "this broker knows no name server: set namesrvAddr"));
         }
         return ask(
                 addresses.get(Math.floorMod(lookups++, addresses.size())),
@@ -118,7 +118,7 @@ final class RemoteSource implements Source {
         BrokerData group = clusters.brokerAddrTable().get(order.sourceBroker());
         String address = group == null ? null : group.brokerAddrs().get(BrokerData.MASTER_ID);
         if (address == null) {
-            throw unavailable("it has no master that is registered");
+            throw RequestRefused.unavailable("it has no master that is registered");
         }
         master = address;
         return address;
@@ -146,9 +146,5 @@ final class RemoteSource implements Source {
                                 + address
                                 + "' can't be the source of a copy job: upgrade it to this release of ApogeeMQ")
                 : new RequestRefused(answer.code(), answer.remark());
-    }
-
-    private static RequestRefused unavailable(String reason) {
-        return new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, reason);
     }
 }

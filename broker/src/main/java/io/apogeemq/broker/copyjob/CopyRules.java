@@ -6,7 +6,6 @@ import io.apogeemq.broker.copyjob.redrive.Redrives;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -77,8 +76,7 @@ final class CopyRules {
     /** The job will look for its source again if it has reached another broker. */
     void checkSource(String wantedBroker, String topic) {
         if (!wantedBroker.equals(brokerName)) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "its address now belongs to broker '" + brokerName + "'");
         }
         checkTopic(topic);

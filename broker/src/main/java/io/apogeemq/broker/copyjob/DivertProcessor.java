@@ -23,7 +23,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
@@ -161,9 +160,7 @@ final class DivertProcessor implements RequestProcessor {
         }
         engine.requireRoom(false);
         if (store.state() instanceof StoreState.NotWritable closed) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
-                    "this broker takes no copies: " + closed.detail());
+            throw RequestRefused.unavailable("this broker takes no copies: " + closed.detail());
         }
         if (order.force()) {
             return;

@@ -106,8 +106,7 @@ final class SourceProcessor {
         }
         queues.requireTopic(hold.topic());
         if (old.isEmpty() && holds.all().size() >= MAX_HOLDS) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY, "it is the source of " + MAX_HOLDS + " jobs already");
+            throw RequestRefused.busy("it is the source of " + MAX_HOLDS + " jobs already");
         }
         boolean isSame = old.isPresent() && old.get().ranges().equals(hold.ranges());
         return isSame && !hold.confirmed() ? List.of() : List.of(HoldTable.entry(hold));

@@ -56,9 +56,12 @@ public final class RecallProcessor implements RequestProcessor {
         RecallMessageRequestHeader asked = request.fields().as(RecallMessageRequestHeader.class);
         RecallHandle message =
                 RecallHandle.parse(asked.recallHandle())
-                        .orElseThrow(() -> refused("recallHandle is no handle of a message"));
+                        .orElseThrow(
+                                () ->
+                                        RequestRefused.illegalOperation(
+                                                "recallHandle is no handle of a message"));
         if (!message.topic().equals(asked.topic()) || !message.brokerName().equals(brokerName)) {
-            throw refused(
+            throw RequestRefused.illegalOperation(
                     "recallHandle is for topic '"
                             + message.topic()
                             + "' on broker '"
@@ -78,10 +81,7 @@ public final class RecallProcessor implements RequestProcessor {
         AppendReceipt receipt = new AppendReceipt();
         store.stage(recall(message, key), receipt);
         if (!receipt.isStored()) { // not ILLEGAL_OPERATION, which applications take for "too late"
-            RequestRefused why =
-                    new RequestRefused(
-                            ResponseCode.SERVICE_NOT_AVAILABLE,
-                            "not recalled: " + receipt.detail());
+            RequestRefused why = RequestRefused.unavailable("not recalled: " + receipt.detail());
             timers.recallFailed(key, why);
             throw why;
         }
@@ -124,10 +124,6 @@ public final class RecallProcessor implements RequestProcessor {
     }
 
     private static RequestRefused tooLate() {
-        return refused("too late: the message is already delivered");
-    }
-
-    private static RequestRefused refused(String remark) {
-        return new RequestRefused(ResponseCode.ILLEGAL_OPERATION, remark);
+        return RequestRefused.illegalOperation("too late: the message is already delivered");
     }
 }

@@ -317,8 +317,7 @@ public final class FeatureHost implements AutoCloseable {
     public RequestProcessor ifConfirmed(RequestProcessor handler) {
         return (request, reply) -> {
             if (store.hasUnconfirmedTail()) {
-                throw new RequestRefused(
-                        ResponseCode.SERVICE_NOT_AVAILABLE,
+                throw RequestRefused.unavailable(
                         "the other replicas have not confirmed this broker's log yet, try again");
             }
             handler.process(request, reply);

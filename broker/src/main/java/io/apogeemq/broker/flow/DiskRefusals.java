@@ -2,7 +2,6 @@ package io.apogeemq.broker.flow;
 
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.server.Reply;
@@ -88,8 +87,7 @@ public final class DiskRefusals {
         boolean isFlood = now.topics.contains(topic);
         String why = store.state() instanceof StoreState.NotWritable all ? all.detail() : null;
         if ((isFlood || why != null) && !mayPass(now, topic, isFlood, send, reply)) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     why != null ? why : "topic '" + topic + "' takes no messages: " + now.why);
         }
     }

@@ -10,7 +10,6 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GroupForbidden;
@@ -68,8 +67,7 @@ final class PauseProcessor implements RequestProcessor {
             throw RequestRefused.invalid("field 'readable' must be true or false");
         }
         if (!isMaster) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "this broker is a slave: only its master pauses and resumes groups");
         }
         set(new Setting(KIND, topic, group, isReadable ? "" : "paused"), reply);

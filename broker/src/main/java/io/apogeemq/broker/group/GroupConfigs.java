@@ -283,11 +283,7 @@ public final class GroupConfigs extends StateTable {
             if (resumes) { // RocketMQ's files may have pauses of groups that don't exist
                 return List.of(StateEntry.removal(NAME, group));
             }
-            throw new RequestRefused(
-                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-                    "subscription group ["
-                            + group
-                            + "] does not exist, create it (mqadmin updateSubGroup)");
+            throw missing(group);
         }
         if (!resumes && topics.size() > MAX_FORBIDDEN_TOPICS) {
             throw RequestRefused.invalid(
@@ -298,6 +294,14 @@ public final class GroupConfigs extends StateTable {
                             + " topics, which is the limit; consumeEnable=false stops it on all");
         }
         return List.of(entry(config, topics));
+    }
+
+    /** For a request that needs a group which can't be created on the way. */
+    public static RequestRefused missing(String group) {
+        return new RequestRefused(
+                ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                "subscription group [%s] does not exist, create it (mqadmin updateSubGroup)"
+                        .formatted(group));
     }
 
     /**

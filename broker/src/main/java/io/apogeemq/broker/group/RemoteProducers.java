@@ -3,7 +3,6 @@ package io.apogeemq.broker.group;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
@@ -94,9 +93,7 @@ public final class RemoteProducers {
             String member, int code, CommandHeader header, byte[] body, Duration timeout) {
         if (bytesInFlight.getOrDefault(member, 0L) > MAX_BYTES_IN_FLIGHT) {
             return CompletableFuture.failedFuture(
-                    new RequestRefused(
-                            ResponseCode.SYSTEM_BUSY,
-                            "too much is on its way to member '" + member + "'"));
+                    RequestRefused.busy("too much is on its way to member '" + member + "'"));
         }
         long bytes = (long) REQUEST_BYTES + body.length;
         count(member, bytes);

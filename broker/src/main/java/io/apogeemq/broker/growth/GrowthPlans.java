@@ -9,7 +9,6 @@ import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -98,8 +97,7 @@ final class GrowthPlans extends StateTable implements TopicDependent {
                 && (wanted.perm() != present.perm()
                         || wanted.readQueueNums() != present.readQueueNums()
                         || wanted.writeQueueNums() != present.writeQueueNums())) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "queues and permission of topic '"
                             + plan.topic()
                             + "' can't be changed until its 'mqadmin "

@@ -14,7 +14,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -242,8 +241,7 @@ final class StepProcessor {
     }
 
     private static RequestRefused refused(GrowthPlan plan, String why) {
-        return new RequestRefused(
-                ResponseCode.ILLEGAL_OPERATION,
+        return RequestRefused.illegalOperation(
                 "step " + plan.step() + " of " + plan.command() + " is not recorded: " + why);
     }
 }

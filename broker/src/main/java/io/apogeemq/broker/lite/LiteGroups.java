@@ -11,7 +11,6 @@ import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.Reply;
 import java.util.Collection;
 import java.util.List;
@@ -123,11 +122,7 @@ public final class LiteGroups {
         }
         SubscriptionGroupConfig config = settings.findOrNull(group);
         if (config == null) {
-            throw new RequestRefused(
-                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-                    "subscription group ["
-                            + group
-                            + "] does not exist, create it (mqadmin updateSubGroup)");
+            throw GroupConfigs.missing(group);
         }
         if (!LiteAttributes.boundTopic(config).equals(topic)) {
             throw RequestRefused.invalid(

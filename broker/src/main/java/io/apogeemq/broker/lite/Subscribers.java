@@ -48,8 +48,7 @@ final class Subscribers {
     /** The sender of a request, who is added if it is new. */
     Subscriber seen(String clientId, Reply reply) {
         if (group.isClosed()) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "the group or its topic is being deleted, or this master is stopping");
         }
         Subscriber subscriber = byId.get(clientId);

@@ -138,8 +138,7 @@ public final class LockJournal implements LockKeeper {
     @Override
     public void requireReady() {
         if (!isRestored) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "this broker has just become the master and does not know the locks yet, try again");
         }
     }

@@ -74,9 +74,7 @@ final class FindProcessor {
     void find(RemotingCommand request, Reply reply) {
         var asked = request.fields().as(QueryMessageRequestHeader.class);
         if (asked.maxNum() < 1) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
-                    "maxNum '" + asked.maxNum() + "' must be above zero");
+            throw RequestRefused.invalid("maxNum '" + asked.maxNum() + "' must be above zero");
         }
         if (!store.stats().index().isEnabled()) {
             throw new RequestRefused(
@@ -161,7 +159,7 @@ final class FindProcessor {
 
     private static void requireTime(Deadline deadline, String otherwise) {
         if (deadline.hasPassed()) {
-            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, otherwise);
+            throw RequestRefused.busy(otherwise);
         }
     }
 

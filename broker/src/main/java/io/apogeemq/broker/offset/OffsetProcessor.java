@@ -212,14 +212,9 @@ public final class OffsetProcessor {
             case STORED -> reply.succeed();
             case STALE -> {
                 logStale(header);
-                reply.send(
-                        RemotingCommand.response(
-                                ResponseCode.SUCCESS, "another consumer has committed further"));
+                reply.succeedWithRemark("another consumer has committed further");
             }
-            case RESET_PENDING ->
-                    reply.send(
-                            RemotingCommand.response(
-                                    ResponseCode.SUCCESS, "Offset has been previously reset"));
+            case RESET_PENDING -> reply.succeedWithRemark("Offset has been previously reset");
             case REFUSED_WITHOUT_LEASE ->
                     reply.fail(
                             ResponseCode.SERVICE_NOT_AVAILABLE,

@@ -392,15 +392,13 @@ public final class OffsetReset {
         MessageQueue queue = move.queue();
         long next = progress.of(group, queue.topic()).standing(queue.queueId()).next();
         if (next != wanted) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "nothing was skipped: group '" + group + "' has moved on to offset " + next);
         }
         // A stuck member still holds a message from before the reset. Passing it would undo that.
         if (move.offset() > next + 1
                 && offsets.isResetPending(group, queue.topic(), queue.queueId())) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "nothing was skipped: group '"
                             + group
                             + "' was reset to offset "

@@ -2,6 +2,7 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumeModes;
+import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
@@ -131,11 +132,7 @@ final class ModeProcessor implements RequestProcessor {
                     "topic[" + mode.topic() + "] not exist: create it (mqadmin updateTopic)");
         }
         if (groups.configs().findOrCreate(mode.consumerGroup(), reply) == null) {
-            throw new RequestRefused(
-                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-                    "subscription group ["
-                            + mode.consumerGroup()
-                            + "] does not exist, create it (mqadmin updateSubGroup)");
+            throw GroupConfigs.missing(mode.consumerGroup());
         }
         if (!reply.rights().isSuperUser()) {
             groups.configs()

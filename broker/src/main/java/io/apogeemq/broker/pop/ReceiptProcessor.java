@@ -194,8 +194,7 @@ final class ReceiptProcessor {
 
     private void awaitShelf(Reply reply, boolean mayBlock, Runnable again) {
         if (mayBlock) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "the other replicas have not confirmed this broker's log yet, try again later");
         }
         Reads.continueOn(coldRead, reply, "of a lease", again);

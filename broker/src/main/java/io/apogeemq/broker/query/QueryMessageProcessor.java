@@ -162,9 +162,7 @@ public final class QueryMessageProcessor {
         Matches older =
                 store.queues().queryBeyondLog(queryOf(asked, max - found, MAX_BYTES - foundBytes));
         if (found == 0 && older.records().isEmpty() && !older.problem().isEmpty()) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
-                    "no message was found so far, but " + older.problem());
+            throw RequestRefused.busy("no message was found so far, but " + older.problem());
         }
         return older;
     }

@@ -184,8 +184,7 @@ final class ConfigAdmin {
         if (!remark.isEmpty()) { // RocketMQ's tools don't show the remark
             log.warn("changed settings: {}", remark);
         }
-        reply.send(
-                RemotingCommand.response(ResponseCode.SUCCESS, remark.isEmpty() ? null : remark));
+        reply.succeedWithRemark(remark);
     }
 
     private Duration reservedTime(Map<String, String> changes) {
@@ -193,8 +192,7 @@ final class ConfigAdmin {
                 RetentionKeys.read(BrokerConfigKeys.SCHEMA.update(config.values(), changes))
                         .fileReservedTime();
         if (wanted.compareTo(MIN_RESERVED_TIME) < 0) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "fileReservedTime is below 1 hour, which would delete nearly all messages at the"
                             + " next cleaning; if that is meant, set it in the configuration file");
         }

@@ -77,7 +77,8 @@ public final class RoleChange {
         ConfigValues next = BrokerConfigKeys.SCHEMA.update(config.values(), both);
         check(next);
         if (!isChanging.compareAndSet(false, true)) {
-            throw refused("this broker is changing its role already; try again in a moment");
+            throw RequestRefused.invalid(
+                    "this broker is changing its role already; try again in a moment");
         }
         List<String> warnings;
         try {
@@ -93,7 +94,7 @@ public final class RoleChange {
     /** Tools change one setting at a time, so the other one is implied. */
     private Map<String, String> complete(Map<String, String> changes) {
         if (!Set.of(ROLE, ID).containsAll(changes.keySet())) {
-            throw refused("change brokerRole and brokerId without other settings");
+            throw RequestRefused.invalid("change brokerRole and brokerId without other settings");
         }
         Map<String, String> both = new TreeMap<>(changes);
         both.putIfAbsent(ROLE, BrokerRole.SLAVE.name());
@@ -105,7 +106,7 @@ public final class RoleChange {
         boolean isIdValid =
                 isSlave(next) ? id(next) > 0 || id(next) == id(config.values()) : id(next) == 0;
         if (!isIdValid) {
-            throw refused(
+            throw RequestRefused.invalid(
                     "brokerId '"
                             + id(next)
                             + "' does not fit the role; for a master set brokerRole=SYNC_MASTER or"
@@ -114,14 +115,15 @@ public final class RoleChange {
         if (isSlave(next)) {
             if (!next.bool(LookupKeys.BY_ADDRESS_SERVER)
                     && next.addresses(BrokerConfigKeys.NAMESRV_ADDR).isEmpty()) {
-                throw refused("a slave finds its master through a name server; set namesrvAddr");
+                throw RequestRefused.invalid(
+                        "a slave finds its master through a name server; set namesrvAddr");
             }
             return;
         }
         Optional<String> running =
                 master.get().filter(address -> machine.isAccepted(address, PROBE_TIMEOUT));
         if (running.isPresent()) {
-            throw refused(
+            throw RequestRefused.invalid(
                     "master '" + running.get() + "' still accepts connections; stop it first");
         }
     }
@@ -132,9 +134,5 @@ public final class RoleChange {
 
     private static long id(ConfigValues values) {
         return values.longOf(BrokerConfigKeys.BROKER_ID);
-    }
-
-    private static RequestRefused refused(String why) {
-        return RequestRefused.invalid(why);
     }
 }

@@ -14,7 +14,6 @@ import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
@@ -91,8 +90,7 @@ public final class RepairFeature {
                 long last = marks.isEmpty() ? header.logEnd() : marks.get(0).physicalOffset();
                 if (repairs.isRepairing(last, last)
                         || repairs.isRepairing(header.logEnd(), header.logEnd())) {
-                    throw new RequestRefused(
-                            ResponseCode.SYSTEM_BUSY,
+                    throw RequestRefused.busy(
                             "its log is damaged near offset '"
                                     + header.logEnd()
                                     + "' and is being repaired");

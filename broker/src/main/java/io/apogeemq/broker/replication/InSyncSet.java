@@ -7,7 +7,6 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
@@ -588,8 +587,7 @@ final class InSyncSet implements Replicas, Slaves {
         }
         if (mayBeReplaced()) {
             return Optional.of(
-                    new RequestRefused(
-                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                    RequestRefused.unavailable(
                             "this master has no slave in sync and no contact to the controller:"
                                     + " another broker may be the master by now"));
         }

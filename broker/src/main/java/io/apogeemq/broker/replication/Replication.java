@@ -309,8 +309,7 @@ public final class Replication implements AutoCloseable {
         List<RecordMark> marks = Marks.read(request.body().nioBuffer());
         if (site.isStandby() && !marks.isEmpty() && store.offsets().max() == mine.firstOffset()) {
             // The slave would take this for a foreign log, and then no longer start over by itself.
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "this standby has copied nothing from the active site yet");
         }
         int shared = 0;

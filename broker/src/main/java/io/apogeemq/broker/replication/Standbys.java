@@ -5,7 +5,6 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
@@ -66,8 +65,7 @@ public final class Standbys {
         requireOtherName(site, other);
         // The other site would cut its log to the end of this one.
         if (site.isStandby() && !site.lastSwitch().isHandedTo(other)) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "site '" + site.name() + "' is a standby too, promote one of the two");
         }
         leadership.onChange().run(); // another broker has this log now

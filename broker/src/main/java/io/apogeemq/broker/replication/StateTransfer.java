@@ -5,7 +5,6 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -73,8 +72,7 @@ final class StateTransfer {
 
     private ByteBuffer begin(boolean withTables, Function<Boolean, JsonBody> source) {
         if (withTables && begun.size() >= MAX_DOCUMENTS) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY, "other slaves are fetching the tables, try again");
+            throw RequestRefused.busy("other slaves are fetching the tables, try again");
         }
         return ByteBuffer.wrap(source.apply(withTables).toJson());
     }

@@ -125,8 +125,7 @@ public final class SendBackProcessor implements RequestProcessor {
                                         same,
                                         true));
         if (!isQueued) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "[OVERLOAD]system busy: too many old messages are sent back, try again later");
         }
     }

@@ -5,7 +5,6 @@ import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.state.RestoredUntil;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.salvage.LossRangeHeader;
@@ -83,8 +82,7 @@ final class LostParts {
         LossRangeHeader asked = request.fields().as(LossRangeHeader.class);
         Loss loss = store.losses().find(asked.loss()).orElse(null);
         if (loss == null || !records.has(loss, asked.folder())) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "the records of loss '"
                             + asked.loss()
                             + "' are no longer there, list them again");

@@ -16,7 +16,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.salvage.LogPositionHeader;
@@ -125,8 +124,7 @@ final class SalvagedCopies {
         try {
             long end = store.replicaLog().writtenOffset();
             if (!isOurs(known) || end - known.offset() > MAX_UNSCANNED_BYTES) {
-                throw new RequestRefused(
-                        ResponseCode.SYSTEM_BUSY, "the master's log has changed, scan it again");
+                throw RequestRefused.busy("the master's log has changed, scan it again");
             }
             Set<UUID> missing = messages.stream().map(MessageKeys::of).collect(Collectors.toSet());
             readKeys(known.offset(), end, Long.MAX_VALUE, missing::remove);
@@ -161,7 +159,7 @@ final class SalvagedCopies {
     private byte[] copy(
             List<MessageExt> messages, byte[] records, Set<UUID> missing, LogPositionHeader known) {
         if (core.state().journal().isHandingOver()) {
-            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, "the other site is taking over");
+            throw RequestRefused.busy("the other site is taking over");
         }
         byte[] outcomes = new byte[messages.size()];
         int at = 0;
@@ -226,7 +224,7 @@ final class SalvagedCopies {
             return SalvageOutcome.COPIED;
         }
         if (!receipt.reason().isAboutMessage()) {
-            throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
+            throw RequestRefused.unavailable(receipt.detail());
         }
         refusal = receipt.detail();
         return SalvageOutcome.REFUSED;

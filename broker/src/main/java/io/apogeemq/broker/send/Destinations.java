@@ -209,8 +209,7 @@ final class Destinations {
                             + " rejectTransactionMessage=true");
         }
         if (!transactions.hasRoom(payer)) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "[OVERLOAD]system busy: too many transactions are open ('mqadmin"
                             + " transactionList' shows them), try again later");
         }

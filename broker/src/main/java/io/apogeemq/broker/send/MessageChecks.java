@@ -117,8 +117,7 @@ final class MessageChecks {
                     next.process(kept, same);
                 };
         if (!send.reply.handOver(send.request, admin, creating)) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "[OVERLOAD]system busy: too many topics are being created, try again later");
         }
     }

@@ -127,8 +127,7 @@ final class ReplyDelivery {
                             + "' does not know which of them has asked: reply to the broker that had the request");
         }
         if (found.size() == 1 && !found.get(0).isWritable()) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "requester '"
                             + to.clientId()
                             + "' does not read the replies that it already has: try again later");

@@ -75,8 +75,7 @@ final class ActiveSite {
         } catch (BrokerCalls.Denied e) {
             refusal = e.getMessage();
         }
-        throw new RequestRefused(
-                ResponseCode.SERVICE_NOT_AVAILABLE,
+        throw RequestRefused.unavailable(
                 "master '"
                         + address
                         + "' of the other site runs, but refuses; try again, or stop it: "

@@ -4,7 +4,6 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch.Step;
@@ -86,8 +85,7 @@ final class Promotion {
     private void requireSilence(String why) {
         Optional<String> answering = watch.answeringMaster();
         if (answering.isPresent()) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "master '"
                             + answering.get()
                             + "' of the other site runs; try again when its NameServers name it, or stop it: "
@@ -121,16 +119,14 @@ final class Promotion {
                             host.nameServers(),
                             site.otherNameServers()));
         } catch (IOException e) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "the hand-over is not confirmed, repeat the command: " + e.getMessage());
         }
     }
 
     private void force(boolean isForced, String why) {
         if (!isForced) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "the other site can't hand over: "
                             + why
                             + ". If it takes no messages and will not, add --force");

@@ -23,7 +23,6 @@ import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -184,9 +183,7 @@ public final class StandbyFeature {
             site.record(step);
             log.warn("this site becomes a standby step={} activeSite={}", step.step(), step.site());
         } else if (site.lastSwitch().step() == Step.REPLACED) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
-                    "this site is becoming a standby, try again in a moment");
+            throw RequestRefused.busy("this site is becoming a standby, try again in a moment");
         }
         var confirmed = confirmations.confirm();
         Confirmations.answer(confirmed, reply, new byte[0]);

@@ -7,7 +7,6 @@ import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.store.MessageStore;
@@ -252,9 +251,7 @@ public final class StateJournal {
 
     private AppendReceipt append(List<StateEntry> entries, IntSupplier maxBodyBytes) {
         if (!isLeading()) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
-                    "nothing was changed: this broker is not the master");
+            throw RequestRefused.unavailable("nothing was changed: this broker is not the master");
         }
         AppendReceipt receipt = new AppendReceipt();
         for (byte[] body :
@@ -264,9 +261,7 @@ public final class StateJournal {
                             TopicName.BROKER_STATE, host, store.now(), body, NO_PROPERTIES),
                     receipt);
             if (!receipt.isStored()) {
-                throw new RequestRefused(
-                        ResponseCode.SERVICE_NOT_AVAILABLE,
-                        "nothing was changed: " + receipt.detail());
+                throw RequestRefused.unavailable("nothing was changed: " + receipt.detail());
             }
         }
         return receipt;

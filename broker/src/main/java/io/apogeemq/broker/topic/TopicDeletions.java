@@ -6,7 +6,6 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -136,8 +135,7 @@ public final class TopicDeletions extends StateTable implements TopicDependent {
     @Override
     public List<StateEntry> entriesFor(TopicConfig topic) {
         if (isPending(topic.topicName())) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "topic '" + topic.topicName() + "' is being deleted, try again");
         }
         return List.of();

@@ -290,10 +290,7 @@ public final class TopicProcessor {
      */
     public void cleanUnused(RemotingCommand request, Reply reply) {
         if (!topics.isChangeable()) {
-            reply.send(
-                    RemotingCommand.response(
-                            ResponseCode.SUCCESS,
-                            "a slave deletes the queues that its master deletes"));
+            reply.succeedWithRemark("a slave deletes the queues that its master deletes");
             return;
         }
         List<String> unused =

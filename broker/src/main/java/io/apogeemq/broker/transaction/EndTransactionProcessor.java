@@ -177,8 +177,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
                                         || new CheckCandidates(producers, half)
                                                 .isStranger(reply.connection())));
         if (mayOnlyCommit && halves.isOpen(offset)) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "the producer that was asked has not sent to '"
                             + half.record().addressedTopic()
                             + "', so the transaction stays open and is checked again: if applications share this producer group, give each its own");
@@ -225,7 +224,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             }
             if (!receipt.isStored()) {
                 halves.forgetChecks(header.tranStateTableOffset());
-                throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
+                throw RequestRefused.unavailable(receipt.detail());
             }
             stats.committed(copy.topic(), receipt.recordBytes(), half.ageMillis(store));
         }

@@ -218,21 +218,19 @@ public final class TransactionAdmin {
 
     private void resumeOnce(SourceRecord givenUp) {
         if (givenUp.queueOffset() < store.minOffset(givenUp.topic(), givenUp.queueId())) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "the transaction has expired, or was copied out of an old log file: 'mqadmin queryMsgByUniqueKey -t "
                             + givenUp.topic()
                             + "' shows its present id");
         }
         if (isResumed(givenUp)) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION, "the transaction was already resumed");
+            throw RequestRefused.illegalOperation("the transaction was already resumed");
         }
         Copy copy = new HalfRecord(givenUp).moved(0);
         AppendReceipt receipt = new AppendReceipt();
         copier.append(copy, receipt);
         if (!receipt.isStored()) {
-            throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
+            throw RequestRefused.unavailable(receipt.detail());
         }
         resumedBelow = receipt.endOffset();
         halves.add(receipt.queueOffset());
@@ -243,8 +241,7 @@ public final class TransactionAdmin {
         try {
             store.dispatched().reach(store.offsets().max(), AckPolicy.CLIENT_PATIENCE).join();
         } catch (CompletionException e) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "not resumed: the log waits for the disk or a slave ('mqadmin brokerStatus' shows"
                             + " their state), try again later");
         }

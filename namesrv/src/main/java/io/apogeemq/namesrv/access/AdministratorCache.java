@@ -12,7 +12,6 @@ import io.apogeemq.remoting.access.Administrator;
 import io.apogeemq.remoting.access.AdministratorReport;
 import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -89,8 +88,7 @@ public final class AdministratorCache {
         }
         Optional<AdministratorReport> report = AdministratorReport.open(request.bodyBytes(), keys);
         if (report.isEmpty()) {
-            throw new RequestRefused(
-                    ResponseCode.ILLEGAL_OPERATION,
+            throw RequestRefused.illegalOperation(
                     "the super users can't be read; give all servers the same "
                             + AccessKeys.INNER_CREDENTIALS);
         }

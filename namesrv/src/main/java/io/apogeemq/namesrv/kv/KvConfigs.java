@@ -2,7 +2,6 @@ package io.apogeemq.namesrv.kv;
 
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
@@ -116,8 +115,7 @@ public final class KvConfigs {
         changed.put(namespace, Collections.unmodifiableSortedMap(table));
         byte[] content = WireJson.bytes(out -> write(out, changed));
         if (content.length > MAX_FILE_BYTES && hasGrown(namespace, table)) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "the kv configuration would have "
                             + content.length
                             + " bytes, more than "

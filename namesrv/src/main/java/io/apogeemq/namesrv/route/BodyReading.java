@@ -2,7 +2,6 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.util.function.Function;
 
@@ -14,8 +13,7 @@ final class BodyReading {
         try {
             return reader.apply(request.bodyBytes());
         } catch (MqException e) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER, "the body can't be read: " + e.getMessage());
+            throw RequestRefused.invalid("the body can't be read: " + e.getMessage());
         }
     }
 }

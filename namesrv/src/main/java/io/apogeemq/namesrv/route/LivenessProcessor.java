@@ -1,7 +1,6 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
@@ -45,8 +44,7 @@ public final class LivenessProcessor {
     public void queryDataVersion(RemotingCommand request, Reply reply) {
         BrokerAddressHeader header = request.fields().as(BrokerAddressHeader.class);
         if (!request.body().isReadable()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "the body is empty; it must have the broker's data version as JSON");
         }
         DataVersion asked =

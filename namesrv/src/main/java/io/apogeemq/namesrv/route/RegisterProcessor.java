@@ -83,8 +83,7 @@ public final class RegisterProcessor {
         requireText("brokerAddr", header.brokerAddr());
         requireText("clusterName", header.clusterName());
         if (header.brokerId() < 0) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "header field 'brokerId' is '"
                             + header.brokerId()
                             + "'; a broker registers with 0 (master) or more");
@@ -184,8 +183,7 @@ public final class RegisterProcessor {
 
     private static void requireText(String field, String value) {
         if (value.isBlank()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "header field '" + field + "' is empty; a broker registers with one");
         }
     }

@@ -1,7 +1,6 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
@@ -71,8 +70,7 @@ public final class RouteAdminProcessor {
         List<QueueData> queues = BodyReading.read(request, TopicRouteData::fromJson).queueDatas();
         for (QueueData here : queues) {
             if (routes.snapshot().group(here.brokerName()).isEmpty()) {
-                throw new RequestRefused(
-                        ResponseCode.INVALID_PARAMETER,
+                throw RequestRefused.invalid(
                         "topic '"
                                 + topic
                                 + "' can't be registered on broker '"
@@ -81,8 +79,7 @@ public final class RouteAdminProcessor {
             }
         }
         if (!routes.addTopic(topic, queues)) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "the registry is full: topic '"
                             + topic
                             + "' does not fit; raise the heap of this name server (-Xmx)");

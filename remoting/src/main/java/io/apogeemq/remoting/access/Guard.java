@@ -13,7 +13,6 @@ import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
@@ -373,7 +372,7 @@ public final class Guard implements AutoCloseable {
                 countWrong(name, from, peer, now);
                 audit.refused(true, name, from, code, WRONG_SIGNATURE);
             }
-            throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, LACKS_USERS);
+            throw RequestRefused.unavailable(LACKS_USERS);
         }
         countWrong(name, from, peer, now);
         // An unknown name may be a mistyped password, and endless new ones would fill the log.

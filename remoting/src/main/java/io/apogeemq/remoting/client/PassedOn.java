@@ -38,8 +38,7 @@ public final class PassedOn {
 
     /** For a request that has certainly had no effect. */
     public static RequestRefused notTaken(String obstacle) {
-        return new RequestRefused(
-                ResponseCode.SERVICE_NOT_AVAILABLE,
+        return RequestRefused.unavailable(
                 "no master of this replica set has taken the request, try again: " + obstacle);
     }
 }

@@ -27,6 +27,21 @@ public final class RequestRefused extends RuntimeException {
         return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
     }
 
+    /** The present state of what the request names forbids it. */
+    public static RequestRefused illegalOperation(String problem) {
+        return new RequestRefused(ResponseCode.ILLEGAL_OPERATION, problem);
+    }
+
+    /** The same request may work here later. */
+    public static RequestRefused busy(String problem) {
+        return new RequestRefused(ResponseCode.SYSTEM_BUSY, problem);
+    }
+
+    /** This server can't serve it now, as for its role, its replicas or its disk. */
+    public static RequestRefused unavailable(String problem) {
+        return new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, problem);
+    }
+
     /** What another server may act on. */
     public Optional<Reason> reason() {
         return Optional.ofNullable(reason);

@@ -4,7 +4,6 @@ import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 
 /**
@@ -27,8 +26,7 @@ record LargeRequests(RequestProcessor processor, boolean carriesMessages)
             return;
         }
         if (bytes > MAX_BYTES && !isImport(request, reply)) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "the request has "
                             + bytes
                             + " bytes besides messages, and the limit is "

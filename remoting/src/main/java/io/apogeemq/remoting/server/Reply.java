@@ -31,6 +31,11 @@ public interface Reply {
         send(RemotingCommand.response(ResponseCode.SUCCESS, null));
     }
 
+    /** Sends a success that has only a remark, which may be empty. */
+    default void succeedWithRemark(String remark) {
+        send(RemotingCommand.response(ResponseCode.SUCCESS, remark.isEmpty() ? null : remark));
+    }
+
     /** Sends a success with a header. */
     default void succeed(CommandHeader header) {
         send(RemotingCommand.response(ResponseCode.SUCCESS, null, header));

@@ -106,8 +106,7 @@ public final class Redrives {
         }
         for (RedriveStatus other : of(order.group())) {
             if (other.isRunning()) {
-                throw new RequestRefused(
-                        ResponseCode.SYSTEM_BUSY,
+                throw RequestRefused.busy(
                         "redrive "
                                 + other.id()
                                 + " of group '"

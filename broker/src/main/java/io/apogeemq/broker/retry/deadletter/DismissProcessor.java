@@ -5,7 +5,6 @@ import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
@@ -79,8 +78,7 @@ final class DismissProcessor implements RequestProcessor {
                                 table.entries(topic, changes, filter.equals(DeadLetterFilter.ALL))
                                         .orElseThrow(
                                                 () ->
-                                                        new RequestRefused(
-                                                                ResponseCode.ILLEGAL_OPERATION,
+                                                        RequestRefused.illegalOperation(
                                                                 LetterTable.FULL)));
         return countDismissed(topic) - before;
     }

@@ -141,8 +141,7 @@ public final class Deduplicator implements AutoCloseable {
             if (!reply.isWanted()) {
                 return false;
             }
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
+            throw RequestRefused.busy(
                     "[OVERLOAD]system busy: too many sends wait to be compared with earlier ones,"
                             + " try again later");
         }

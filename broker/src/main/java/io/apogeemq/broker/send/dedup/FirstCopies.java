@@ -4,7 +4,6 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.AppendedRecords;
@@ -97,8 +96,7 @@ final class FirstCopies {
     /** After a takeover the confirmed offset covers records that the next master may lack. */
     private void requireConfirmedLog() {
         if (store.hasUnconfirmedTail()) {
-            throw new RequestRefused(
-                    ResponseCode.SERVICE_NOT_AVAILABLE,
+            throw RequestRefused.unavailable(
                     "the message was sent before, but the other replicas have not confirmed this"
                             + " broker's log yet, try again");
         }

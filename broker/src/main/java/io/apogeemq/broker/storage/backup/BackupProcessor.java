@@ -165,8 +165,7 @@ public final class BackupProcessor {
                 return session;
             }
         }
-        throw new RequestRefused(
-                ResponseCode.SERVICE_NOT_AVAILABLE,
+        throw RequestRefused.unavailable(
                 "the broker has restarted or changed its role during the backup, or more than "
                         + MAX_SESSIONS
                         + " backups run at once");

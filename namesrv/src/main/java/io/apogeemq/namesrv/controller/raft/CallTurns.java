@@ -3,7 +3,6 @@ package io.apogeemq.namesrv.controller.raft;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -39,7 +38,7 @@ final class CallTurns {
      */
     <T> CompletableFuture<T> take(Call<CompletableFuture<T>> call) throws IOException {
         if (!turn.tryAcquire()) {
-            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, BUSY);
+            throw RequestRefused.busy(BUSY);
         }
         try {
             return call.run().whenComplete((result, failure) -> turn.release());

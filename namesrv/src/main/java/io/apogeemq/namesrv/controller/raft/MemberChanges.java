@@ -247,8 +247,7 @@ final class MemberChanges {
     }
 
     private static RequestRefused unconfirmed(Throwable cause) {
-        return new RequestRefused(
-                ResponseCode.SYSTEM_BUSY,
+        return RequestRefused.busy(
                 "the change is not confirmed, but may still take effect; check with"
                         + " getControllerMetaData and repeat it: "
                         + cause);

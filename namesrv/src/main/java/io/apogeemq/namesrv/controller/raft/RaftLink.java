@@ -137,7 +137,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     void serve(RemotingCommand request, Reply reply) throws IOException {
         RaftServer receiver = server;
         if (receiver == null) {
-            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, "the controller is starting");
+            throw RequestRefused.busy("the controller is starting");
         }
         if (request.code() == RequestCode.CONTROLLER_STATUS) {
             TermIndex committed = divergence.committed();
@@ -166,9 +166,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         try {
             call = RaftCall.valueOf(header.call());
         } catch (IllegalArgumentException e) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
-                    "'" + header.call() + "' is no call of this release");
+            throw RequestRefused.invalid("'" + header.call() + "' is no call of this release");
         }
         if (call.isFromLeader()) {
             identity.onLeader(header.origin());
@@ -238,12 +236,10 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private RequestVoteReplyProto judge(
             RequestVoteRequestProto vote, RaftMessageRequestHeader header) throws IOException {
         if (!mayVote(vote, header.isNewcomer()) || !maySupport(vote)) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY, "a member that may have lost its data has no vote");
+            throw RequestRefused.busy("a member that may have lost its data has no vote");
         }
         if (candidates.wasServed() && divergence.contradicts(header.history())) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY, "the candidate lacks decisions that are in use");
+            throw RequestRefused.busy("the candidate lacks decisions that are in use");
         }
         return earlyVotes.answer(vote);
     }
@@ -305,9 +301,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         requireAddressee(route);
         String leader = route.getRequestorId().toStringUtf8();
         if (!divergence.admits(leader, leaderTerm, question -> compare(leader, question))) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
-                    "this controller may have decisions that the leader lacks");
+            throw RequestRefused.busy("this controller may have decisions that the leader lacks");
         }
     }
 

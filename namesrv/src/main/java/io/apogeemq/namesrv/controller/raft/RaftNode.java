@@ -376,7 +376,7 @@ public final class RaftNode implements Consensus {
     @Override
     public void serve(RemotingCommand request, Reply reply) throws IOException {
         if (isStopping()) {
-            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, "the controller is stopping");
+            throw RequestRefused.busy("the controller is stopping");
         }
         link.serve(request, reply);
     }
@@ -389,9 +389,7 @@ public final class RaftNode implements Consensus {
         if (command instanceof PutPlan && changes.isUnderWay()) {
             // The plan could stop controllers that the change still needs.
             return CompletableFuture.failedFuture(
-                    new RequestRefused(
-                            ResponseCode.SYSTEM_BUSY,
-                            "the controllers are moving; try again in a moment"));
+                    RequestRefused.busy("the controllers are moving; try again in a moment"));
         }
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()
