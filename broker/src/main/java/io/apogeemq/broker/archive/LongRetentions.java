@@ -79,7 +79,7 @@ public final class LongRetentions implements TopicCheck {
         MessageReads store = core.host().store();
         String topic = config.topicName();
         long messages = 0;
-        for (int id = 0; id < Math.max(config.readQueueNums(), config.writeQueueNums()); id++) {
+        for (int id = 0; id < config.maxQueueNums(); id++) {
             messages += store.maxOffset(topic, id) - store.minOffset(topic, id);
         }
         return Work.history(topic, messages, config.attributes().get(Retention.ATTRIBUTE));

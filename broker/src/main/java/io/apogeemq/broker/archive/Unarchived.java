@@ -77,7 +77,7 @@ final class Unarchived {
         Map<String, Integer> stored = archived.isEmpty() ? Map.of() : host.store().queueCounts();
         SortedMap<String, Integer> all = new TreeMap<>();
         for (TopicConfig topic : archived) {
-            int wanted = Math.max(topic.readQueueNums(), topic.writeQueueNums());
+            int wanted = topic.maxQueueNums();
             all.put(topic.topicName(), Math.max(wanted, stored.getOrDefault(topic.topicName(), 0)));
         }
         return all;

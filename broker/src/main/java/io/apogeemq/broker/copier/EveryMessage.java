@@ -28,8 +28,7 @@ final class EveryMessage implements Selection {
                     + order.targetTopic()
                     + "' does not exist on this broker: create it (mqadmin updateTopic)";
         }
-        if (!order.spread()
-                && queueId >= Math.max(target.readQueueNums(), target.writeQueueNums())) {
+        if (!order.spread() && queueId >= target.maxQueueNums()) {
             return "topic '"
                     + order.targetTopic()
                     + "' has no queue "

@@ -167,7 +167,7 @@ public final class GroupCharges {
     }
 
     private static long queues(TopicConfig topic) {
-        return Math.max(topic.readQueueNums(), topic.writeQueueNums());
+        return topic.maxQueueNums();
     }
 
     /** See {@link Ledger#settle}. */

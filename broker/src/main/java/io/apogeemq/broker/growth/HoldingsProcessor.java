@@ -156,9 +156,6 @@ final class HoldingsProcessor {
     }
 
     private static List<Long> byQueue(TopicConfig topic, IntToLongFunction offset) {
-        return IntStream.range(0, Math.max(topic.readQueueNums(), topic.writeQueueNums()))
-                .mapToLong(offset)
-                .boxed()
-                .toList();
+        return IntStream.range(0, topic.maxQueueNums()).mapToLong(offset).boxed().toList();
     }
 }

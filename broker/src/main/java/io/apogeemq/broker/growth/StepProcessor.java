@@ -217,7 +217,7 @@ final class StepProcessor {
                         });
         Reader reader = progress.of(group, topic);
         Map<Integer, Long> targets = new HashMap<>();
-        int queues = Math.max(config.readQueueNums(), config.writeQueueNums());
+        int queues = config.maxQueueNums();
         for (int queueId = 0; queueId < queues; queueId++) {
             long offset = wanted.offset(queueId);
             if (offset > store.nextOffset(topic, queueId)) {

@@ -79,7 +79,7 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                     && !TopicName.isSystem(name)
                     && !TopicName.isRetry(name)
                     && !TopicName.isDeadLetter(name)) {
-                note(name, Math.max(topic.readQueueNums(), topic.writeQueueNums()));
+                note(name, topic.maxQueueNums());
             }
         }
     }

@@ -43,7 +43,7 @@ public final class ForwardedCommits implements RequestProcessor {
     private void commit(OffsetRow row, TopicConfig topic, Connection slave) {
         for (OffsetRow.Cell cell : row.cells()) {
             boolean isTaken =
-                    OffsetProcessor.hasQueue(topic, cell.queueId())
+                    topic.hasQueue(cell.queueId())
                             && offsets.advanceForSlave(
                                             row.group(),
                                             row.topic(),

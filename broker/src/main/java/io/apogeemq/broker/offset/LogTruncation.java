@@ -180,32 +180,21 @@ public final class LogTruncation {
                 file.loadIfReadable()
                         .filter(table -> isRecent(table.dataVersion().timestamp(), clock))
                         .map(ConsumerOffsetTable::offsetTable);
-        if (!mayBeShort) {
-            return new LogTruncation(
-                    earlier.isPresent() ? WATCH_TIME : Duration.ZERO,
-                    earlier.orElse(Map.of()),
-                    store.lightQueues()::endAt,
-                    offsets,
-                    consumers,
-                    clock);
+        var ends = mayBeShort ? ends(store, earlier) : earlier.orElse(Map.of());
+        if (mayBeShort) {
+            write(file, ends, clock);
         }
-        Map<String, SortedMap<Integer, Long>> ends = ends(store, earlier);
-        write(file, ends, clock);
-        return new LogTruncation(
-                WATCH_TIME, ends, store.lightQueues()::endAt, offsets, consumers, clock);
+        Duration time = mayBeShort || earlier.isPresent() ? WATCH_TIME : Duration.ZERO;
+        return new LogTruncation(time, ends, store.lightQueues()::endAt, offsets, consumers, clock);
+    }
+
+    private LogTruncation newWatch(Duration time, Map<String, SortedMap<Integer, Long>> from) {
+        return new LogTruncation(time, from, lightEnds, offsets, consumers, clock);
     }
 
     /** This watch, or a short one if there is none: for a crash without a sign of loss. */
     LogTruncation afterCrash(MessageStore store) {
-        return isWatching
-                ? this
-                : new LogTruncation(
-                        CRASH_WATCH_TIME,
-                        ends(store, Optional.empty()),
-                        lightEnds,
-                        offsets,
-                        consumers,
-                        clock);
+        return isWatching ? this : newWatch(CRASH_WATCH_TIME, ends(store, Optional.empty()));
     }
 
     /** The same on suspicion. The topics of an empty store are watched when they are created. */
@@ -213,14 +202,7 @@ public final class LogTruncation {
         if (isWatching || store.offsets().max() == 0) {
             return this;
         }
-        var watch =
-                new LogTruncation(
-                        CRASH_WATCH_TIME,
-                        ends(store, Optional.empty(), false),
-                        lightEnds,
-                        offsets,
-                        consumers,
-                        clock);
+        var watch = newWatch(CRASH_WATCH_TIME, ends(store, Optional.empty(), false));
         watch.isSuspicion = true;
         return watch;
     }
@@ -261,14 +243,7 @@ public final class LogTruncation {
                 (topic, queues) ->
                         queues.replaceAll(
                                 (id, end) -> Math.min(end, endAtCut(store, topic, id, cutAt))));
-        var watch =
-                new LogTruncation(
-                        isWatching ? watchTime : RecentCut.KEPT_TIME,
-                        lower,
-                        lightEnds,
-                        offsets,
-                        consumers,
-                        clock);
+        var watch = newWatch(isWatching ? watchTime : RecentCut.KEPT_TIME, lower);
         watch.followsCut = true;
         return watch;
     }

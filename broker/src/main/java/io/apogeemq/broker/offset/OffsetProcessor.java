@@ -165,7 +165,7 @@ public final class OffsetProcessor {
     }
 
     private boolean isQueue(String topic, int queueId) {
-        return light.find(topic).filter(config -> hasQueue(config, queueId)).isPresent();
+        return light.find(topic).filter(config -> config.hasQueue(queueId)).isPresent();
     }
 
     /** Handles UPDATE_CONSUMER_OFFSET. Hot: sent for every queue every five seconds. */
@@ -185,7 +185,7 @@ public final class OffsetProcessor {
             return;
         }
         // Consumers commit once more when they give up a queue that was removed from the topic.
-        if (!hasQueue(topic.get(), header.queueId())
+        if (!topic.get().hasQueue(header.queueId())
                 && !store.hasQueue(header.topic(), header.queueId())) {
             throw noQueue(header.topic(), header.queueId());
         }
@@ -200,10 +200,6 @@ public final class OffsetProcessor {
     static RequestRefused noQueue(String topic, int queueId) {
         return RequestRefused.invalid(
                 "queueId '" + queueId + "' is not a queue of topic '" + topic + "'");
-    }
-
-    static boolean hasQueue(TopicConfig topic, int queueId) {
-        return queueId >= 0 && queueId < Math.max(topic.readQueueNums(), topic.writeQueueNums());
     }
 
     private void answer(

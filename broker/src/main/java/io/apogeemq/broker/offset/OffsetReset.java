@@ -162,7 +162,7 @@ public final class OffsetReset {
             }
             return targets;
         }
-        if (!OffsetProcessor.hasQueue(topic, header.queueId())) {
+        if (!topic.hasQueue(header.queueId())) {
             throw OffsetProcessor.noQueue(header.topic(), header.queueId());
         }
         targets.put(
@@ -216,7 +216,7 @@ public final class OffsetReset {
             Reader reader = progress.of(header.srcGroup(), name);
             reader.requireMovable();
             progress.of(header.destGroup(), name).requireMovable();
-            for (int queueId = 0; OffsetProcessor.hasQueue(topic, queueId); queueId++) {
+            for (int queueId = 0; topic.hasQueue(queueId); queueId++) {
                 var source = reader.standing(queueId);
                 if (source.hasOffset()) {
                     plan.move(

@@ -179,7 +179,7 @@ public final class Progress {
     public List<Long> firstOpen(String group, TopicConfig config) {
         String topic = config.topicName();
         Reader reader = of(group, topic);
-        return IntStream.range(0, Math.max(config.readQueueNums(), config.writeQueueNums()))
+        return IntStream.range(0, config.maxQueueNums())
                 .mapToObj(
                         id ->
                                 reader.isSummed()

@@ -56,7 +56,7 @@ final class QueueAdmin {
             reply.fail(ResponseCode.TOPIC_NOT_EXIST, "topic[" + header.topic() + "] not exist");
             return;
         }
-        int queues = Math.max(topic.get().readQueueNums(), topic.get().writeQueueNums());
+        int queues = topic.get().maxQueueNums();
         List<QueueTimeSpan> spans = new ArrayList<>();
         for (int queueId = 0; queueId < queues; queueId++) {
             spans.add(timeSpan(header.group(), header.topic(), queueId));

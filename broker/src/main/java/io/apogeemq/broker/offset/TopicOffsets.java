@@ -31,7 +31,7 @@ public final class TopicOffsets implements TopicDependent {
 
     private OffsetRow startsInEmptyQueues(String group, TopicConfig topic) {
         String name = topic.topicName();
-        int queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());
+        int queues = topic.maxQueueNums();
         List<OffsetRow.Cell> cells = new ArrayList<>();
         for (int queueId = 0; queueId < queues; queueId++) {
             long begin = store.minOffset(name, queueId);

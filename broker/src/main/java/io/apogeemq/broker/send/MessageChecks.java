@@ -284,7 +284,7 @@ final class MessageChecks {
     private int requireQueue(Send send) {
         TopicConfig topic = send.topic;
         int queueId = send.header.queueId();
-        int queues = Math.max(topic.writeQueueNums(), topic.readQueueNums());
+        int queues = topic.maxQueueNums();
         // The gateway answers a refusal with a fresh route, which keeps a message group in one
         // queue.
         if (queueId >= queues

@@ -2,7 +2,6 @@ package io.apogeemq.broker.storage;
 
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
-import static io.apogeemq.broker.storage.UnconsumedCount.queuesOf;
 import static io.apogeemq.remoting.code.RequestCode.PREVIEW_TOPIC_DELETION;
 
 import io.apogeemq.broker.core.Core;
@@ -51,8 +50,8 @@ final class QueueRemovals implements TopicCheck {
         int kept =
                 wanted.readQueueNums() < present.readQueueNums()
                         ? wanted.readQueueNums()
-                        : queuesOf(wanted);
-        if (kept < queuesOf(present)) {
+                        : wanted.maxQueueNums();
+        if (kept < present.maxQueueNums()) {
             new UnconsumedCount(core, present)
                     .requireNone(
                             "fewer queues of topic '%s' would hide",
@@ -113,7 +112,7 @@ final class QueueRemovals implements TopicCheck {
     private Work left(TopicConfig config, Map<String, Integer> stored, Work.Fate fate) {
         String topic = config.topicName();
         long count = 0;
-        for (int id = queuesOf(config); id < stored.getOrDefault(topic, 0); id++) {
+        for (int id = config.maxQueueNums(); id < stored.getOrDefault(topic, 0); id++) {
             int queueId = id;
             long firstOpen =
                     core.progress().readersOf(topic).stream()

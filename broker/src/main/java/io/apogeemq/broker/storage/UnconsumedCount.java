@@ -28,13 +28,9 @@ record UnconsumedCount(Core core, TopicConfig config, List<Place> queues) {
         this(
                 core,
                 config,
-                IntStream.range(0, queuesOf(config))
+                IntStream.range(0, config.maxQueueNums())
                         .mapToObj(id -> beginning(config.topicName(), id))
                         .toList());
-    }
-
-    static int queuesOf(TopicConfig config) {
-        return Math.max(config.readQueueNums(), config.writeQueueNums());
     }
 
     static Place beginning(String topic, int queueId) {

@@ -36,8 +36,10 @@ public final class SendGraces {
         if (before.isWritable() && !after.isWritable()) {
             closed.put(name, end);
         }
-        if (queues(after) < queues(before)) {
-            shrunk.put(name, new FormerQueues(Math.max(queues(before), formerQueues(name)), end));
+        if (after.maxQueueNums() < before.maxQueueNums()) {
+            shrunk.put(
+                    name,
+                    new FormerQueues(Math.max(before.maxQueueNums(), formerQueues(name)), end));
         }
     }
 
@@ -73,9 +75,5 @@ public final class SendGraces {
     private int formerQueues(String topic) {
         FormerQueues former = shrunk.get(topic);
         return former == null || former.end().hasPassed() ? 0 : former.count();
-    }
-
-    private static int queues(TopicConfig topic) {
-        return Math.max(topic.readQueueNums(), topic.writeQueueNums());
     }
 }

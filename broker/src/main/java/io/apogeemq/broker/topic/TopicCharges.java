@@ -46,7 +46,7 @@ public final class TopicCharges {
     }
 
     private void charge(TopicConfig topic, long groups, Reply reply, boolean mayRefuse) {
-        long queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());
+        long queues = topic.maxQueueNums();
         long ofQueue = QUEUE_BYTES + groups * READER_BYTES;
         long bytes = TOPIC_BYTES + COUNTERS_BYTES + queues * ofQueue;
         for (String value : topic.attributes().values()) {

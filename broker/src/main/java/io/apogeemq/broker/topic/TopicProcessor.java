@@ -374,7 +374,7 @@ public final class TopicProcessor {
         String name = request.fields().as(TopicHeader.class).topic();
         TopicConfig topic = light.find(name).orElseGet(() -> requireTopic(name));
         SortedMap<MessageQueue, TopicOffset> offsets = new TreeMap<>();
-        int queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());
+        int queues = topic.maxQueueNums();
         for (int queueId = 0; queueId < queues; queueId++) {
             long max = store.maxOffset(name, queueId);
             long lastStored = max == 0 ? 0 : store.storeTimestamp(name, queueId, max - 1);

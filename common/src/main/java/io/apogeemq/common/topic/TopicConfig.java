@@ -74,6 +74,16 @@ public record TopicConfig(
         return QueuePermission.isWritable(perm);
     }
 
+    /** The number of queues that are read or written. */
+    public int maxQueueNums() {
+        return Math.max(readQueueNums, writeQueueNums);
+    }
+
+    /** Whether the queue is read or written. */
+    public boolean hasQueue(int queueId) {
+        return queueId >= 0 && queueId < maxQueueNums();
+    }
+
     public TopicType type() {
         return TopicType.in(attributes);
     }

@@ -44,7 +44,7 @@ record TopicRule(TopicConfig config, long windowMillis, boolean isByKey, long se
 
     /** False for a queue that was removed: nobody reads what it still holds. */
     boolean hasQueue(int queueId) {
-        return queueId < Math.max(config.readQueueNums(), config.writeQueueNums());
+        return queueId < config.maxQueueNums();
     }
 
     /** Equal for a message and its repeats; {@link Fingerprint#ABSENT} without id and keys. Hot. */

@@ -115,8 +115,9 @@ final class Waiters {
                 && !TopicName.isRetry(name)
                 && !core.topics().system().contains(name)
                 && !broadcasts(released.broadcaster())) {
-            queueIds(topic)
-                    .forEach(id -> visitor.accept(new Place(NOBODY, name, id, released.end(id))));
+            for (int id = 0; id < topic.maxQueueNums(); id++) {
+                visitor.accept(new Place(NOBODY, name, id, released.end(id)));
+            }
         }
     }
 
@@ -158,10 +159,8 @@ final class Waiters {
 
     /** The next offset of each queue. */
     List<Long> ends(TopicConfig topic) {
-        return queueIds(topic).mapToObj(id -> store.maxOffset(topic.topicName(), id)).toList();
-    }
-
-    private static IntStream queueIds(TopicConfig topic) {
-        return IntStream.range(0, Math.max(topic.readQueueNums(), topic.writeQueueNums()));
+        return IntStream.range(0, topic.maxQueueNums())
+                .mapToObj(id -> store.maxOffset(topic.topicName(), id))
+                .toList();
     }
 }
