@@ -10,7 +10,6 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,22 +72,16 @@ final class AdministratorExchange {
         this.isSeeded = isSeeded;
         this.listenedNanos = host.clock().nanoTime();
         this.keys = AdministratorReport.keysOf(host.guard().config());
-        this.client = host.machine().client(new Restarts());
+        this.client = host.machine().client(this::onClose);
         host.onStop("administrators", client);
         host.onStart(() -> host.admin().execute(this::turn));
         host.every(TURN, "administrators", this::turn, host.admin());
     }
 
     /** A server comes back without the report, and one that has refused may be upgraded. */
-    private final class Restarts implements ConnectionListener {
-        @Override
-        public void onOpen(Connection connection) {}
-
-        @Override
-        public void onClose(Connection connection) {
-            informed.clear();
-            refusing.forEach(server -> askIn(REPEAT, server));
-        }
+    private void onClose(Connection connection) {
+        informed.clear();
+        refusing.forEach(server -> askIn(REPEAT, server));
     }
 
     @SuppressWarnings("ReferenceEquality") // each change makes a new table

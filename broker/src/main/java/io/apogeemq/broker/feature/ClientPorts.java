@@ -1,12 +1,9 @@
 package io.apogeemq.broker.feature;
 
-import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
-import io.apogeemq.remoting.transport.Connection;
-import io.apogeemq.remoting.transport.ConnectionOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +25,9 @@ public final class ClientPorts implements AutoCloseable {
     /** Call after the last request is declared. */
     public ClientPorts(FeatureHost host, String bindAddress, Optional<ClientPorts> passedOn) {
         ProcessorTable requests = host.requests();
-        ConnectionListener listener = new Disconnects(host);
-        ServerConfig config = config(bindAddress, host.identity().port());
+        ConnectionListener listener = host::disconnected;
+        int port = host.identity().port();
+        ServerConfig config = ServerConfig.of(bindAddress, List.of(port, port - 2));
         server =
                 passedOn.map(it -> it.server)
                         .orElseGet(() -> host.machine().server(config, requests, listener));
@@ -48,24 +46,6 @@ public final class ClientPorts implements AutoCloseable {
                                 next.lasting().put(key, part);
                             }
                         });
-    }
-
-    private static ServerConfig config(String bindAddress, int port) {
-        return new ServerConfig(
-                bindAddress,
-                List.of(port, port - 2),
-                ConnectionLimit.ofThisProcess(),
-                ConnectionOptions.DEFAULT);
-    }
-
-    private record Disconnects(FeatureHost host) implements ConnectionListener {
-        @Override
-        public void onOpen(Connection connection) {}
-
-        @Override
-        public void onClose(Connection connection) {
-            host.disconnected(connection);
-        }
     }
 
     /** Keeps the ports open when the host is closed. */

@@ -16,13 +16,11 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.ReadLogRequestHeader;
-import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
-import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.store.replica.CommonHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -170,12 +168,7 @@ public final class LogLender implements AutoCloseable {
                             .build()
                             .refusingOthers(
                                     ResponseCode.SERVICE_NOT_AVAILABLE, "this broker is starting");
-            var config =
-                    new ServerConfig(
-                            bindAddress,
-                            List.of(port),
-                            ConnectionLimit.ofThisProcess(),
-                            ConnectionOptions.DEFAULT);
+            var config = ServerConfig.of(bindAddress, List.of(port));
             Server built = machine.server(config, requests, ConnectionListener.NONE);
             built.start();
             server = built;

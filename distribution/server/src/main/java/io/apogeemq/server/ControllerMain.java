@@ -76,14 +76,7 @@ public final class ControllerMain implements ServerProgram {
             return lines;
         }
         EventLoops loops =
-                start.parts()
-                        .add(
-                                TlsStart.ioThreads(
-                                        1,
-                                        EventLoops.Transport.AUTO,
-                                        config.values(),
-                                        start.warnings()::add));
-        TlsStart.rehearse(loops, () -> reading.get().values());
+                TlsStart.ioThreads(start, 1, config.values(), () -> reading.get().values());
         MonitoringPort monitoring =
                 start.parts().add(new MonitoringPort(loops, "reading the Raft log"));
         monitoring.open(config.values(), METRICS_PORT, CONTROLLER_METRICS_PORT);

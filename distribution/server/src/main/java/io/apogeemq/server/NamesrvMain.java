@@ -71,14 +71,7 @@ public final class NamesrvMain implements ServerProgram {
         int halfOfTheCores = Runtime.getRuntime().availableProcessors() / 2;
         int ioThreads = Math.max(1, Math.min(MAX_IO_THREADS, halfOfTheCores));
         EventLoops loops =
-                start.parts()
-                        .add(
-                                TlsStart.ioThreads(
-                                        ioThreads,
-                                        EventLoops.Transport.AUTO,
-                                        config.values(),
-                                        start.warnings()::add));
-        TlsStart.rehearse(loops, () -> reading.get().values());
+                TlsStart.ioThreads(start, ioThreads, config.values(), () -> reading.get().values());
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "starting"));
         monitoring.open(config.values(), NamesrvConfig.METRICS_PORT);
         OwnNames.IN_DNS.await(config.values(), start.parts());

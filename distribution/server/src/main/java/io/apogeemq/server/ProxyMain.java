@@ -67,9 +67,7 @@ public final class ProxyMain implements ServerProgram {
         if (isLocal(start)) {
             return runBroker(start);
         }
-        ConfigValues values =
-                start.withNameServers(
-                        () -> resolver(start, start.warnings()::add), ProxyKeys.NAMESRV_ADDR);
+        ConfigValues values = settings(start, start.warnings()::add);
         values.notice().ifPresent(start.warnings()::add);
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
@@ -95,19 +93,11 @@ public final class ProxyMain implements ServerProgram {
         }
 
         EventLoops loops =
-                start.parts()
-                        .add(
-                                TlsStart.ioThreads(
-                                        BrokerMain.ioThreadCount(),
-                                        EventLoops.Transport.AUTO,
-                                        values,
-                                        start.warnings()::add));
-        TlsStart.rehearse(
-                loops,
-                () ->
-                        start.withNameServers(
-                                () -> resolver(start, shownAtTheStart -> {}),
-                                ProxyKeys.NAMESRV_ADDR));
+                TlsStart.ioThreads(
+                        start,
+                        BrokerMain.ioThreadCount(),
+                        values,
+                        () -> settings(start, shownAtTheStart -> {}));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "loading gRPC"));
         monitoring.open(values, ProxyKeys.METRICS_PORT);
         OwnNames.IN_DNS.await(values, start.parts());
@@ -177,6 +167,10 @@ public final class ProxyMain implements ServerProgram {
 
     private static Optional<Path> namedFile(Start start) {
         return ProxyFile.named(start).or(start::configFile);
+    }
+
+    private static ConfigValues settings(Start start, Consumer<String> warn) {
+        return start.withNameServers(() -> resolver(start, warn), ProxyKeys.NAMESRV_ADDR);
     }
 
     private static ConfigResolver resolver(Start start, Consumer<String> warn) {

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.tls.TlsSettings;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.transport.EventLoops.Transport;
+import io.apogeemq.server.ServerProgram.Start;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -43,6 +44,18 @@ final class TlsStart {
             loops.close();
             throw e;
         }
+    }
+
+    /**
+     * The same for a program without a broker. They end with the process, and can {@link #rehearse} its start.
+     *
+     * @param reading reads the settings again
+     */
+    static EventLoops ioThreads(
+            Start start, int threads, ConfigValues values, Supplier<ConfigValues> reading) {
+        EventLoops loops = ioThreads(threads, Transport.AUTO, values, start.warnings()::add);
+        rehearse(start.parts().add(loops), reading);
+        return loops;
     }
 
     private static AddressSet balancers(ConfigValues values, Consumer<String> warn) {

@@ -170,9 +170,6 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         }
     }
 
-    @Override
-    public void onOpen(Connection connection) {}
-
     /** It may have been the connection of a master. */
     @Override
     public void onClose(Connection connection) {

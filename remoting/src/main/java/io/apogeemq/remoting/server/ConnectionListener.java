@@ -5,17 +5,10 @@ import io.apogeemq.remoting.transport.Connection;
 /** Notified when connections open and close, on the connection's io thread; must not block. */
 public interface ConnectionListener {
     /** Does nothing. */
-    ConnectionListener NONE =
-            new ConnectionListener() {
-                @Override
-                public void onOpen(Connection connection) {}
-
-                @Override
-                public void onClose(Connection connection) {}
-            };
+    ConnectionListener NONE = closed -> {};
 
     /** A peer connected. */
-    void onOpen(Connection connection);
+    default void onOpen(Connection connection) {}
 
     /** A connection was closed, for whatever reason; called once per connection. */
     void onClose(Connection connection);

@@ -28,10 +28,12 @@ public record ServerConfig(
 
     /** All addresses, one port, default limits. */
     public static ServerConfig onPort(int port) {
+        return of("0.0.0.0", List.of(port));
+    }
+
+    /** With default limits. */
+    public static ServerConfig of(String bindAddress, List<Integer> ports) {
         return new ServerConfig(
-                "0.0.0.0",
-                List.of(port),
-                ConnectionLimit.ofThisProcess(),
-                ConnectionOptions.DEFAULT);
+                bindAddress, ports, ConnectionLimit.ofThisProcess(), ConnectionOptions.DEFAULT);
     }
 }
