@@ -124,14 +124,16 @@ final class AdminCalls {
      * response code for that, only a text.
      */
     Optional<Answer> find(String what, String address, int code, CommandHeader header) {
-        try {
-            return Optional.of(ask(what, address, code, header));
-        } catch (BrokerRefusedException e) {
-            if (e.code() != ResponseCode.NO_PERMISSION && Remarks.isNotFound(e.getMessage())) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return unless(
+                it ->
+                        it.code() != ResponseCode.NO_PERMISSION
+                                && Remarks.isNotFound(it.getMessage()),
+                () -> ask(what, address, code, header));
+    }
+
+    /** Like {@link #ask}; empty if the server does not know the request. */
+    Optional<Answer> askIfSupported(String what, String address, int code, CommandHeader header) {
+        return ifSupported(() -> ask(what, address, code, header));
     }
 
     /** Like {@link #ask}, but also returns refusals. The caller releases the detached response. */

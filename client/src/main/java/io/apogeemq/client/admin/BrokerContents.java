@@ -70,17 +70,14 @@ public final class BrokerContents {
 
     /** The same with the table's version and the mappings of static topics. */
     public TopicConfigTable topicTable() {
-        return TopicConfigTable.fromJson(table("topics", RequestCode.GET_ALL_TOPIC_CONFIG));
+        return table("topics", RequestCode.GET_ALL_TOPIC_CONFIG).as(TopicConfigTable::fromJson);
     }
 
     /** The names that the broker reserves for its own topics. */
     public Set<String> systemTopics() {
         return Set.copyOf(
-                WireJson.read(
-                                table(
-                                        "system topics",
-                                        RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER),
-                                TopicList.class)
+                table("system topics", RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER)
+                        .as(TopicList.class)
                         .topicList());
     }
 
@@ -132,8 +129,8 @@ public final class BrokerContents {
 
     /** The same with the table's version and the topics that a group may not read. */
     public SubscriptionGroupTable groupTable() {
-        return SubscriptionGroupTable.fromJson(
-                table("groups", RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG));
+        return table("groups", RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG)
+                .as(SubscriptionGroupTable::fromJson);
     }
 
     /**
@@ -206,8 +203,8 @@ public final class BrokerContents {
 
     /** The same with the table's version. */
     public ConsumerOffsetTable offsetTable() {
-        return ConsumerOffsetTable.fromJson(
-                table("consumer offsets", RequestCode.GET_ALL_CONSUMER_OFFSET));
+        return table("consumer offsets", RequestCode.GET_ALL_CONSUMER_OFFSET)
+                .as(ConsumerOffsetTable::fromJson);
     }
 
     /** Sets the committed offset of a group on this broker only. */
@@ -220,20 +217,19 @@ public final class BrokerContents {
 
     /** Queue offset of the next delivery of each delay level. */
     public SortedMap<Integer, Long> delayOffsets() {
-        return WireJson.read(
-                        table("delay progress", RequestCode.GET_ALL_DELAY_OFFSET),
-                        DelayOffsetTable.class)
+        return table("delay progress", RequestCode.GET_ALL_DELAY_OFFSET)
+                .as(DelayOffsetTable.class)
                 .offsetTable();
     }
 
     /** How far timers are delivered. */
     public TimerCheckpoint timerProgress() {
-        return TimerCheckpoint.read(table("timer progress", RequestCode.GET_TIMER_CHECK_POINT));
+        return table("timer progress", RequestCode.GET_TIMER_CHECK_POINT).as(TimerCheckpoint::read);
     }
 
     /** How many timers for a topic Apache's broker counts. Ours counts none here. */
     public long timersOf(String topic) {
-        return WireJson.object(table("counts of timers", RequestCode.GET_TIMER_METRICS))
+        return WireJson.object(table("counts of timers", RequestCode.GET_TIMER_METRICS).body())
                 .objectOrEmpty("timingCount")
                 .objectOrEmpty(topic)
                 .longOr("count", 0);
@@ -241,7 +237,7 @@ public final class BrokerContents {
 
     /** How many light queues and lite topics it has. Only Apache's 5.5 tells that. */
     public long lightQueueCount() {
-        return WireJson.object(table("light queues", RequestCode.GET_BROKER_LITE_INFO))
+        return WireJson.object(table("light queues", RequestCode.GET_BROKER_LITE_INFO).body())
                 .requireLong("currentLmqNum");
     }
 
@@ -309,8 +305,8 @@ public final class BrokerContents {
                 .body();
     }
 
-    private byte[] table(String subject, int code) {
-        return ask(subject, code, ofTables).body();
+    private Answer table(String subject, int code) {
+        return ask(subject, code, ofTables);
     }
 
     private Answer ask(String subject, int code, CommandHeader header) {

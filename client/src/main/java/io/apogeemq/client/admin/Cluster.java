@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.AcknowledgeLossHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
@@ -160,15 +159,14 @@ public final class Cluster {
 
     /** The slaves of a master, or the master of a slave. */
     public HaStatus haStatus(String brokerAddress) {
-        return HaStatus.fromJson(
-                read("replication state", brokerAddress, RequestCode.GET_BROKER_HA_STATUS));
+        return ask("replication state", brokerAddress, RequestCode.GET_BROKER_HA_STATUS)
+                .as(HaStatus::fromJson);
     }
 
     /** Which master has written which part of a broker's log; only with a controller. */
     public BrokerEpochs epochs(String brokerAddress) {
-        return WireJson.read(
-                read("epochs", brokerAddress, RequestCode.GET_BROKER_EPOCH_CACHE),
-                BrokerEpochs.class);
+        return ask("epochs", brokerAddress, RequestCode.GET_BROKER_EPOCH_CACHE)
+                .as(BrokerEpochs.class);
     }
 
     /** What a broker has stored. */
@@ -278,9 +276,7 @@ public final class Cluster {
 
     private FreeDiskPlan freeDisk(String address, int code, FreeDiskOrder order) {
         String what = "the holders of the log of broker '" + address + "'";
-        return WireJson.read(
-                calls.ask(what, address, code, CommandHeader.EMPTY, order.toJson()).body(),
-                FreeDiskPlan.class);
+        return calls.ask(what, address, code, order.toJson()).as(FreeDiskPlan.class);
     }
 
     /** Makes a broker delete queue files without messages. Doesn't wait for completion. */
@@ -307,9 +303,8 @@ public final class Cluster {
     /** The producers that are connected to a broker, by group. */
     public SortedMap<String, List<ConnectedProducer>> producers(String brokerAddress) {
         return new TreeMap<>(
-                WireJson.read(
-                                read("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO),
-                                ProducerTable.class)
+                ask("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO)
+                        .as(ProducerTable.class)
                         .data());
     }
 
@@ -409,12 +404,8 @@ public final class Cluster {
                 .as(VerifyStoreStatus.class);
     }
 
-    private byte[] read(String subject, String brokerAddress, int requestCode) {
-        return calls.ask(
-                        "the " + subject + " of broker '" + brokerAddress + "'",
-                        brokerAddress,
-                        requestCode)
-                .body();
+    private Answer ask(String subject, String address, int code) {
+        return calls.ask("the " + subject + " of broker '" + address + "'", address, code);
     }
 
     static List<BrokerNode> members(ClusterInfo info, String clusterName) {

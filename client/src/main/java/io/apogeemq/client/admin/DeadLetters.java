@@ -199,20 +199,12 @@ public final class DeadLetters {
 
     /** The dead letters of a group on one broker; empty if it keeps no states, as RocketMQ's. */
     public Optional<LetterQueue> states(String brokerAddress, String group) {
-        try {
-            return Optional.of(
-                    calls.ask(
-                                    "the states of the dead letters of group '" + group + "'",
-                                    brokerAddress,
-                                    RequestCode.GET_DEAD_LETTER_STATES,
-                                    new ConsumerGroupHeader(group))
-                            .as(LetterQueue.class));
-        } catch (BrokerRefusedException e) {
-            if (e.isUnsupported()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return calls.askIfSupported(
+                        "the states of the dead letters of group '" + group + "'",
+                        brokerAddress,
+                        RequestCode.GET_DEAD_LETTER_STATES,
+                        new ConsumerGroupHeader(group))
+                .map(it -> it.as(LetterQueue.class));
     }
 
     /** The same by broker name. Brokers that keep no states are left out. */

@@ -9,7 +9,6 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.BrokerConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
@@ -188,7 +187,7 @@ public final class Groups {
                                         "the consume modes",
                                         brokerAddress,
                                         RequestCode.GET_ALL_MESSAGE_REQUEST_MODE))
-                .map(answer -> WireJson.read(answer.body(), RequestModes.class).all())
+                .map(answer -> answer.as(RequestModes.class).all())
                 .orElse(List.of());
     }
 

@@ -76,31 +76,27 @@ public final class Inspections {
     /** What the node of one name server has of its cluster. Other name servers don't support this. */
     public NodeState nodeAt(String nameServer) {
         return calls.ask("the state of the node", nameServer, RequestCode.GET_NODE_STATE)
-                .as(body -> WireJson.read(body, NodeState.class));
+                .as(NodeState.class);
     }
 
     /** The same of the first name server that answers. */
     public NodeState anyNode() {
         return calls.askNameServers(
                         "the state of a node", RequestCode.GET_NODE_STATE, CommandHeader.EMPTY)
-                .as(body -> WireJson.read(body, NodeState.class));
+                .as(NodeState.class);
     }
 
     /** The plan of the nodes, as one controller has it. */
     public StoredPlan planAt(String controller) {
         return calls.ask("the plan of the nodes", controller, RequestCode.GET_PLAN)
-                .as(body -> WireJson.read(body, StoredPlan.class));
+                .as(StoredPlan.class);
     }
 
     /** The topics that one NameServer knows. */
     public Set<String> topicsAt(String nameServer) {
-        byte[] body =
-                calls.ask(
-                                "the list of topics",
-                                nameServer,
-                                RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER)
-                        .body();
-        return Set.copyOf(WireJson.read(body, TopicList.class).topicList());
+        int code = RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER;
+        Answer answer = calls.ask("the list of topics", nameServer, code);
+        return Set.copyOf(answer.as(TopicList.class).topicList());
     }
 
     /** The route of a topic at one NameServer; empty if it knows none. */

@@ -311,15 +311,12 @@ public final class Messages {
      * @param physicalOffset of any of its records on that broker
      */
     public List<MessageState> states(String brokerAddress, long physicalOffset) {
-        return AdminCalls.ifSupported(
-                        () ->
-                                calls.ask(
-                                                "the state of the message at offset "
-                                                        + physicalOffset,
-                                                brokerAddress,
-                                                RequestCode.GET_MESSAGE_STATES,
-                                                new ViewMessageRequestHeader("", physicalOffset))
-                                        .as(MessageState::listFromJson))
+        return calls.askIfSupported(
+                        "the state of the message at offset " + physicalOffset,
+                        brokerAddress,
+                        RequestCode.GET_MESSAGE_STATES,
+                        new ViewMessageRequestHeader("", physicalOffset))
+                .map(it -> it.as(MessageState::listFromJson))
                 .orElse(List.of());
     }
 
@@ -329,15 +326,12 @@ public final class Messages {
      * @param physicalOffset of any of its records on that broker
      */
     public List<MessageEvent> history(String brokerAddress, long physicalOffset) {
-        return AdminCalls.ifSupported(
-                        () ->
-                                calls.ask(
-                                                "the history of the message at offset "
-                                                        + physicalOffset,
-                                                brokerAddress,
-                                                RequestCode.GET_MESSAGE_HISTORY,
-                                                new ViewMessageRequestHeader("", physicalOffset))
-                                        .as(MessageEvent::listFromJson))
+        return calls.askIfSupported(
+                        "the history of the message at offset " + physicalOffset,
+                        brokerAddress,
+                        RequestCode.GET_MESSAGE_HISTORY,
+                        new ViewMessageRequestHeader("", physicalOffset))
+                .map(it -> it.as(MessageEvent::listFromJson))
                 .orElse(List.of());
     }
 

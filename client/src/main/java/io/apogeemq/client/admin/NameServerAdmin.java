@@ -76,7 +76,7 @@ public final class NameServerAdmin {
         return AdminCalls.unless(
                         ResponseCode.QUERY_NOT_FOUND,
                         () -> ask("the keys", address, RequestCode.GET_KVLIST_BY_NAMESPACE, header))
-                .map(it -> WireJson.read(it.body(), KvTable.class).table())
+                .map(it -> it.as(KvTable.class).table())
                 .orElse(Map.of());
     }
 

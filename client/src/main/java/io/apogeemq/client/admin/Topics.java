@@ -6,7 +6,6 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GroupList;
 import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
@@ -254,14 +253,13 @@ public final class Topics {
     }
 
     private SortedSet<String> groupsOn(String brokerAddress, String topic, CommandHeader header) {
-        byte[] body =
+        Answer answer =
                 calls.ask(
-                                "the groups of topic '" + topic + "'",
-                                brokerAddress,
-                                RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-                                header)
-                        .body();
-        return new TreeSet<>(WireJson.read(body, GroupList.class).groupList());
+                        "the groups of topic '" + topic + "'",
+                        brokerAddress,
+                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
+                        header);
+        return new TreeSet<>(answer.as(GroupList.class).groupList());
     }
 
     /**
