@@ -276,10 +276,7 @@ public final class NamesrvConfig {
         this.access = access(values);
         int externalPort = values.intOf(EXTERNAL_LISTEN_PORT);
         if (externalPort != 0 && externalPort == values.intOf(LISTEN_PORT)) {
-            throw new ConfigException(
-                    List.of(
-                            values.problem(
-                                    EXTERNAL_LISTEN_PORT, "it must differ from listenPort")));
+            throw values.refusal(EXTERNAL_LISTEN_PORT, "it must differ from listenPort");
         }
         if (hasController()) {
             controller(

@@ -372,15 +372,10 @@ public final class NamesrvServer implements AutoCloseable {
         server.close();
     }
 
-    /** Stops a part. */
-    private interface Stop<T> {
-        void stop(T part);
-    }
-
-    private <T> T part(String name, Supplier<T> start, Stop<T> stop) {
+    private <T> T part(String name, Supplier<T> start, Consumer<T> stop) {
         long startNanos = System.nanoTime();
         T part = start.get();
-        started.push(new Part(name, () -> stop.stop(part)));
+        started.push(new Part(name, () -> stop.accept(part)));
         log.info("started part={} millis={}", name, millisSince(startNanos));
         return part;
     }

@@ -122,7 +122,7 @@ public final class UserSources {
         try {
             return read.get();
         } catch (MqException e) {
-            throw new ConfigException(List.of(values.problem(key, e.getMessage())));
+            throw values.refusal(key, e.getMessage());
         }
     }
 

@@ -115,6 +115,11 @@ public final class ConfigValues {
                 "is '" + setting.shownText() + "'; " + text);
     }
 
+    /** Ends a start, or a change, for that one {@link #problem}. */
+    public ConfigException refusal(ConfigKey key, String advice) {
+        return new ConfigException(List.of(problem(key, advice)));
+    }
+
     /** Whether the command line or the environment set the key at the start. */
     boolean overridesFile(String name) {
         return overriding.contains(name);

@@ -151,7 +151,7 @@ public final class DataOwner {
     }
 
     private ConfigException wrong(ConfigKey key, String advice) {
-        return NodeKeys.wrong(node.given(), key, advice);
+        return node.given().refusal(key, advice);
     }
 
     /** Creates the folder of the data if it is missing, and keeps other accounts out. */

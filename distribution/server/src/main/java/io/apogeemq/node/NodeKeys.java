@@ -96,13 +96,11 @@ public final class NodeKeys {
     public static ClusterPlan plan(ConfigValues values) {
         List<String> nodes = ClusterPlan.split(values.text(NODES));
         if (nodes.isEmpty()) {
-            throw wrong(
-                    values,
-                    NODES,
-                    "list all nodes in " + NodeFiles.SETTINGS + ", as nodes=mq1,mq2,mq3");
+            throw values.refusal(
+                    NODES, "list all nodes in " + NodeFiles.SETTINGS + ", as nodes=mq1,mq2,mq3");
         }
         if (!nodes.contains(values.text(NODE_NAME))) {
-            throw wrong(values, NODE_NAME, "expected one of the nodes " + nodes);
+            throw values.refusal(NODE_NAME, "expected one of the nodes " + nodes);
         }
         try {
             return new ClusterPlan(
@@ -110,12 +108,8 @@ public final class NodeKeys {
                     values.isSet(REPLICA_SETS) ? values.intOf(REPLICA_SETS) : nodes.size(),
                     values.text(PREFIX));
         } catch (IllegalArgumentException e) {
-            throw wrong(values, REPLICA_SETS, e.getMessage());
+            throw values.refusal(REPLICA_SETS, e.getMessage());
         }
-    }
-
-    static ConfigException wrong(ConfigValues values, ConfigKey key, String advice) {
-        return new ConfigException(List.of(values.problem(key, advice)));
     }
 
     private static Optional<String> expectedOfNodes(String text) {

@@ -46,12 +46,12 @@ public final class NodeNetwork {
         }
         Optional<String> other = otherNodeHere();
         if (other.isPresent()) {
-            throw NodeKeys.wrong(
-                    node.given(),
-                    NodeKeys.NODE_NAME,
-                    "this machine is '"
-                            + other.get()
-                            + "', so start it with the folder of that node");
+            throw node.given()
+                    .refusal(
+                            NodeKeys.NODE_NAME,
+                            "this machine is '"
+                                    + other.get()
+                                    + "', so start it with the folder of that node");
         }
         warn.accept(
                 "'"

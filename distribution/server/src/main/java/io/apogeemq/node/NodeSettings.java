@@ -156,7 +156,7 @@ public final class NodeSettings {
     private static void refuse(ConfigValues values, List<String> keys, String advice) {
         for (ConfigSetting setting : values.settings()) {
             if (!setting.isDefault() && keys.contains(setting.key().name())) {
-                throw NodeKeys.wrong(values, setting.key(), advice);
+                throw values.refusal(setting.key(), advice);
             }
         }
     }

@@ -238,7 +238,7 @@ public final class PlanWatch implements AutoCloseable {
     }
 
     private ConfigException refusal(String advice) {
-        return NodeKeys.wrong(node.given(), NodeKeys.NODE_NAME, advice);
+        return node.given().refusal(NodeKeys.NODE_NAME, advice);
     }
 
     /** No failure of these steps is worth the end of the node. */

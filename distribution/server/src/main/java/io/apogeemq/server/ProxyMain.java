@@ -1,8 +1,6 @@
 package io.apogeemq.server;
 
 import io.apogeemq.common.access.Credentials;
-import io.apogeemq.common.config.ConfigException;
-import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
@@ -76,18 +74,15 @@ public final class ProxyMain implements ServerProgram {
             return lines;
         }
         if (values.addresses(ProxyKeys.NAMESRV_ADDR).isEmpty()) {
-            throw wrong(
-                    values,
-                    ProxyKeys.NAMESRV_ADDR,
-                    "name the name servers with -n or NAMESRV_ADDR");
+            throw values.refusal(
+                    ProxyKeys.NAMESRV_ADDR, "name the name servers with -n or NAMESRV_ADDR");
         }
         Credentials credentials = AccessConfig.innerCredentials(values).orElse(Credentials.NONE);
         boolean authorizes =
                 values.bool(AccessKeys.AUTHORIZATION_ENABLED) || values.bool(ProxyKeys.ENABLE_ACL);
         boolean authenticates = authorizes || values.bool(AccessKeys.AUTHENTICATION_ENABLED);
         if (authenticates && credentials.equals(Credentials.NONE)) {
-            throw wrong(
-                    values,
+            throw values.refusal(
                     AccessKeys.INNER_CREDENTIALS,
                     "with access control, it must be the same as on the brokers, which check the clients");
         }
@@ -182,9 +177,5 @@ public final class ProxyMain implements ServerProgram {
             resolver.option("-pm", ProxyKeys.MODE, start.line().getOptionValue("pm"));
         }
         return resolver.environment(start.environment()).words(start.line().getArgList());
-    }
-
-    private static ConfigException wrong(ConfigValues values, ConfigKey key, String advice) {
-        return new ConfigException(List.of(values.problem(key, advice)));
     }
 }
