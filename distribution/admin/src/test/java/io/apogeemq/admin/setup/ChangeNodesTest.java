@@ -348,6 +348,19 @@ class ChangeNodesTest {
     }
 
     @Test
+    void replacesANodeByItsPositionWhileNoPlanIsRecorded() throws IOException {
+        nodes.stop(TWO);
+
+        succeed("replaceNode --node " + TWO + " --with " + NEW);
+
+        List<String> after = List.of(ONE, NEW, THREE, FOUR);
+        assertHas(read(NEW + "/node.conf"), "nodes=" + String.join(",", after), "nodeGeneration=1");
+        assertEquals(after, context().nodes());
+        assertEquals(Set.of(ONE, THREE, FOUR), nodes.told);
+        assertEquals(0, nodes.plan.version());
+    }
+
+    @Test
     void doesNotReplaceANodeWhoseControllerStillAnswers() throws IOException {
         nodes.silenceNameServer(TWO);
 

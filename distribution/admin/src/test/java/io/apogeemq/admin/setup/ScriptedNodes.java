@@ -27,6 +27,7 @@ import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.PortUnavailable;
@@ -124,6 +125,9 @@ final class ScriptedNodes implements AutoCloseable {
                                                         : StoredPlan.NONE))
                         .on(RequestCode.PUT_PLAN, this::record)
                         .on(RequestCode.GET_GONE_BROKERS, this::tellGone)
+                        .on(
+                                RequestCode.GET_KVLIST_BY_NAMESPACE,
+                                (any, reply) -> reply.succeedWith(new KvTable(Map.of())))
                         .on(RequestCode.PUT_KV_CONFIG, change)
                         .on(RequestCode.DELETE_KV_CONFIG, change)
                         .on(RequestCode.DELETE_TOPIC_IN_NAMESRV, change)
