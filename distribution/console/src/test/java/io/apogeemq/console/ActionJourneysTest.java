@@ -158,6 +158,7 @@ class ActionJourneysTest {
 
         browser.click(".tabs a[href$=settings]");
         browser.click("[data-open=delete]");
+        browser.click("dialog[open] [name=dropUnconsumed]"); // one message is unread
         browser.type("[name=confirm]", "billing");
         submit("group-delete", "was deleted");
         assertEquals(Optional.empty(), admin.groups().config(broker, "billing"));
