@@ -9,6 +9,7 @@ import io.apogeemq.store.StoreException;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.timer.TimerConfig;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -278,6 +279,24 @@ final class BrokerHost {
 
     Health health() {
         return broker.health();
+    }
+
+    /** The values of all series of a gauge. */
+    List<Double> gauge(String name) {
+        return gauge(broker, name);
+    }
+
+    static List<Double> gauge(BrokerServer server, String name) {
+        List<Double> values = new ArrayList<>();
+        server.metrics()
+                .collect(
+                        metric -> {
+                            if (metric instanceof GaugeSnapshot gauge
+                                    && gauge.getMetadata().getName().equals(name)) {
+                                gauge.getDataPoints().forEach(it -> values.add(it.getValue()));
+                            }
+                        });
+        return values;
     }
 
     /** Collects all metrics, in the background. */

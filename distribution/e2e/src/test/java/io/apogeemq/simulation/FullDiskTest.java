@@ -430,8 +430,11 @@ class FullDiskTest extends ScriptedSites {
         String ahead = east.run("doctor").output().replaceAll("\\s+", " ");
         assertContains("sends are refused in 2 d", ahead);
         assertContains("Group billing holds the oldest file", ahead);
+        double room = master.gauge("apogee_unread_room_bytes").get(0);
+        assertEquals(0.01, room / (1 << 30), 0.0001);
         fillTo(87);
         assertRefused(FLOOD);
+        assertEquals(List.of(1.0), master.gauge("apogee_refused_topics"));
 
         String said = east.run("doctor").output().replaceAll("\\s+", " ");
 

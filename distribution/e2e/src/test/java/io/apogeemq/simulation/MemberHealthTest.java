@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.remoting.server.Health;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +28,7 @@ class MemberHealthTest extends ScriptedSites {
         east.stop("a");
         awaitGauge(slave, "apogee_slave_connected", 0);
         assertTrue(slave.health().isReady());
-        assertEquals(List.of(0.0), gauge(stopped, "apogee_broker_master"));
+        assertEquals(List.of(0.0), BrokerHost.gauge(stopped, "apogee_broker_master"));
     }
 
     /** The gauge is awaited by scrapes, so some of them meet the change of role. */
@@ -41,13 +39,13 @@ class MemberHealthTest extends ScriptedSites {
         BrokerHost second = east.startElected("b");
         east.awaitMaster(first, 1);
         until(() -> second.health().isReady());
-        assertEquals(List.of(0.0), gauge(second.server(), "apogee_broker_master"));
-        double epoch = gauge(first.server(), "apogee_broker_epoch").get(0);
+        assertEquals(List.of(0.0), second.gauge("apogee_broker_master"));
+        double epoch = first.gauge("apogee_broker_epoch").get(0);
 
         east.stop("a");
 
         awaitGauge(second, "apogee_broker_master", 1);
-        assertTrue(gauge(second.server(), "apogee_broker_epoch").get(0) > epoch);
+        assertTrue(second.gauge("apogee_broker_epoch").get(0) > epoch);
         until(() -> second.health().equals(Health.ready("master")));
     }
 
@@ -55,20 +53,7 @@ class MemberHealthTest extends ScriptedSites {
         eventually(
                 () -> {
                     broker.scrape(); // whose failure ends the script
-                    assertEquals(List.of(value), gauge(broker.server(), name));
+                    assertEquals(List.of(value), broker.gauge(name));
                 });
-    }
-
-    private static List<Double> gauge(BrokerServer broker, String name) {
-        List<Double> values = new ArrayList<>();
-        broker.metrics()
-                .collect(
-                        metric -> {
-                            if (metric instanceof GaugeSnapshot gauge
-                                    && gauge.getMetadata().getName().equals(name)) {
-                                gauge.getDataPoints().forEach(it -> values.add(it.getValue()));
-                            }
-                        });
-        return values;
     }
 }

@@ -157,6 +157,7 @@ class PrometheusIT {
                 .forEach(names::add);
         assertTrue(names.remove("apogee_consumer_lost_messages")); // exists only after a loss
         assertTrue(names.remove("apogee_standby_lag_seconds")); // StandbySiteTest sees it
+        assertTrue(names.remove("apogee_unread_room_bytes")); // FullDiskTest sees it
         assertTrue(names.remove("apogee_plan_waiting")); // PlanMetricsTest sees it
         assertTrue(names.remove("apogee_controller_node_sick")); // SickNodeIT sees it
         // VitalsMetricsTest sees it.
