@@ -112,6 +112,17 @@ final class KeptRecords {
                 .isPresent();
     }
 
+    /** A queue that was built from a damaged log has a gap in place of the entries of lost records. */
+    boolean fitsGap(SourceRecord record) {
+        return store.storedQueues()
+                .first(record.topic(), record.queueId(), record.queueOffset())
+                .filter(
+                        next ->
+                                next.queueOffset() > record.queueOffset()
+                                        && next.physicalOffset() > record.physicalOffset())
+                .isPresent();
+    }
+
     List<SourceRecord> read(ObjectIndex object, Block block) throws IOException {
         try {
             return recordsOf(archive.reader.blocks(object, List.of(block)).get(0));

@@ -201,17 +201,21 @@ final class Salvage {
     private void replaceDamaged(String name, List<Loss> damage) throws IOException {
         try {
             ObjectIndex object = archive.reader.index(name);
-            if (!isFifo(object.topic())
-                    && damage.stream()
-                            .anyMatch(
-                                    it ->
-                                            it.from() < object.logTo()
-                                                    && object.logFrom() < it.to())) {
-                copy(object, new KeptRecords(store, archive)::hasEntry);
+            if (!isFifo(object.topic()) && overlaps(damage, object.logFrom(), object.logTo())) {
+                var kept = new KeptRecords(store, archive);
+                copy(object, it -> kept.hasEntry(it) || (isIn(damage, it) && kept.fitsGap(it)));
             }
         } catch (DamagedObject | NoSuchFileException e) {
             log.warn("a foreign object can't be read object={}", name, e);
         }
+    }
+
+    private static boolean isIn(List<Loss> damage, SourceRecord record) {
+        return overlaps(damage, record.physicalOffset(), record.physicalOffset() + 1);
+    }
+
+    private static boolean overlaps(List<Loss> damage, long from, long to) {
+        return damage.stream().anyMatch(it -> it.from() < to && from < it.to());
     }
 
     /** An old message behind newer ones may do more harm there than its absence, so an operator decides. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
 class ScriptedMishapsTest {
@@ -266,8 +267,10 @@ class ScriptedMishapsTest {
                 });
     }
 
-    @Test
-    void aVanishedObjectCostsNoLaterMessageThatIsDamagedInTheLog() {
+    /** Queues that are built again have no entries for the lost file. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVanishedObjectCostsNoLaterMessageThatIsDamagedInTheLog(boolean losesQueues) {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
                 it -> {
@@ -276,7 +279,11 @@ class ScriptedMishapsTest {
                     it.fillLog(4);
                     it.traffic.stop();
                     it.mishaps.loseObject(it.copies.objects().get(0));
-                    it.mishaps.damage(it.deployment.master(), LOST_FILE, second, 0, 0);
+                    BrokerHost master = it.deployment.master();
+                    it.mishaps.damage(master, LOST_FILE, second, 0, 0);
+                    if (losesQueues) {
+                        master.disk().remove(BrokerHost.STORE.resolve("consumequeue"));
+                    }
                     assertConsumesArchive(it);
                 });
     }
