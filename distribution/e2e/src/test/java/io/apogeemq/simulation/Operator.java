@@ -129,6 +129,16 @@ final class Operator {
         }
     }
 
+    /** A slave may keep lost messages for so long that its master deletes all that they shared. It then asks for an empty store. */
+    void emptyIfLeftBehind(BrokerHost slave) {
+        boolean isBehind =
+                !slave.log().isEmpty() && slave.log().lastKey() < promises.master().logStart();
+        if (isBehind && isForeign(slave)) {
+            slave.replaceDisk(new SimulatedDisk(0));
+            slave.caughtUp(); // so that no later check excuses it
+        }
+    }
+
     // ---- looking; all of it waits
 
     int slavesInSync(BrokerHost master) {

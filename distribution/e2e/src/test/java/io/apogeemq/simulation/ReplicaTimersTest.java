@@ -64,7 +64,7 @@ class ReplicaTimersTest {
     void aWaitingLevelCostsNoSearchOfTheOldLog() {
         play(
                 () -> {
-                    long due = clock.millis() + 60_000;
+                    long due = first.process().millis() + 60_000; // the broker's clock counts
                     dueMillis.put(send(first, Map.of("DELAY", "5"), 0), due);
                     history(first, false);
                     second.disk().meter().start();

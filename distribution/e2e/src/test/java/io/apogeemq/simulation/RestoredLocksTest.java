@@ -43,9 +43,9 @@ class RestoredLocksTest {
         cluster.pass(20);
         cluster.leader().kill(20 * Timeline.SECOND);
 
-        cluster.pass(39);
+        cluster.pass(38); // simulated clocks are up to 2 % off, which is 1.2 s of a lease
         assertFalse(locks(cluster, "next"), "two owners");
-        cluster.pass(2);
+        cluster.pass(4);
         assertTrue(locks(cluster, "next"), "the lease is over");
     }
 

@@ -350,6 +350,9 @@ final class Scenario {
                     .filter(it -> it.isStale() || !isAnyStale)
                     .filter(operator::isRefusing)
                     .forEach(BrokerHost::forgetConfirmed);
+            if (!isAnyStale) {
+                brokers.forEach(operator::emptyIfLeftBehind);
+            }
         }
         if (producers.lastSuccessAt() <= since) {
             return "no send succeeds";
