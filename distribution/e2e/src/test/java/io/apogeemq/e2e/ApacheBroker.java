@@ -1,6 +1,7 @@
 package io.apogeemq.e2e;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
@@ -143,8 +144,19 @@ public final class ApacheBroker implements AutoCloseable {
             Deadline.awaitServers(
                     () -> admin.cluster().brokerAt(address).isPresent(),
                     () -> "not registered: " + process);
+            Deadline.awaitServers(() -> hasStatistics(admin), () -> "no status: " + process);
         }
         return this;
+    }
+
+    /** Its status fails until it has sampled its statistics for the first time. */
+    private boolean hasStatistics(AdminClient admin) {
+        try {
+            admin.cluster().brokerStatus(address);
+            return true;
+        } catch (ClientException e) { // such as for lack of a password
+            return !e.getMessage().contains("NoSuchElementException");
+        }
     }
 
     private List<String> proxyProgram() {

@@ -223,21 +223,6 @@ class LeavingApacheTest {
 
     @Test
     @Order(7)
-    void aSlaveThatIsNotInTheContextAndAMasterThatHasSteppedDownAreNamed() {
-        nodes.register("0:\"" + apache.address() + "\",1:\"127.0.0.1:1\"");
-        try {
-            assertBlocked("127.0.0.1:1, which is not in the context");
-            register(0);
-            set("brokerRole", "SLAVE");
-            assertBlocked("is not the master");
-        } finally {
-            register(0);
-            set("brokerRole", "ASYNC_MASTER");
-        }
-    }
-
-    @Test
-    @Order(7)
     void aSlaveWithMoreOfTheLogThanItsMasterIsNamed() throws IOException {
         try (var slave =
                 new ScriptedNameServer(
@@ -348,8 +333,24 @@ class LeavingApacheTest {
                 "%RETRY%G");
     }
 
+    /** After the pops, since Apache's broker saves no offset of a pop for some seconds after it was a slave. */
     @Test
     @Order(11)
+    void aSlaveThatIsNotInTheContextAndAMasterThatHasSteppedDownAreNamed() {
+        nodes.register("0:\"" + apache.address() + "\",1:\"127.0.0.1:1\"");
+        try {
+            assertBlocked("127.0.0.1:1, which is not in the context");
+            register(0);
+            set("brokerRole", "SLAVE");
+            assertBlocked("is not the master");
+        } finally {
+            register(0);
+            set("brokerRole", "ASYNC_MASTER");
+        }
+    }
+
+    @Test
+    @Order(12)
     void ourBrokerOnItsStoreDeliversTheUnacknowledgedPopsAgain() {
         Path offsets = folder.resolve("store/config/lmqConsumerOffset.json");
         Deadline.await(
