@@ -55,6 +55,7 @@ class LogHolesTest {
                     List<String> others = List.of(NameServer.HOST, slave.ip());
                     cluster.separate(master, others, FOR_GOOD);
 
+                    master.addSetting("logRepairTimeout=60s"); // waiting readers would hide a hole
                     master.start();
                     cluster.pass(160); // longer than its start and its readers wait for others
                     assertEquals(sent.subList(0, 10), cluster.queue(master));

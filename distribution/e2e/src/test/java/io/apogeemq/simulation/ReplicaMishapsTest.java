@@ -241,6 +241,7 @@ class ReplicaMishapsTest {
                     BrokerHost master = it.deployment.master();
                     long second = it.fillLog(2);
                     it.fillLog(4);
+                    master.addSetting("logRepairTimeout=60s"); // the old addresses never answer
                     it.mishaps.damage(master, LOST_FILE, second, 0, 3 * SECOND);
                     it.mishaps.loseTable(master, "archive.json", 0);
                     for (BrokerHost other : it.deployment.brokers()) {
