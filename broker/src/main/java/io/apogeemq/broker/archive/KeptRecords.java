@@ -7,14 +7,17 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.archive.Block;
 import io.apogeemq.store.archive.DamagedObject;
 import io.apogeemq.store.archive.ObjectIndex;
-import io.apogeemq.store.archive.StoredQueues;
+import io.apogeemq.store.archive.StoredQueues.Place;
 import io.apogeemq.store.file.MappedSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The intact records that consumers of a topic can get, from the log or else from its chain.
@@ -22,6 +25,8 @@ import java.util.function.Consumer;
  * <p>Threads: any that may wait for the archive.
  */
 final class KeptRecords {
+    private static final Place NO_MORE = new Place(Long.MAX_VALUE, -1, 0, 0);
+
     private final MessageStore store;
     private final Archive archive;
 
@@ -80,8 +85,8 @@ final class KeptRecords {
         var found = new BitSet();
         long at = from;
         while (true) {
-            StoredQueues.Place place = store.storedQueues().first(topic, queueId, at).orElse(null);
-            if (place == null || place.queueOffset() >= end) {
+            Place place = store.storedQueues().first(topic, queueId, at, end).orElse(null);
+            if (place == null) {
                 return found;
             }
             at = place.queueOffset() + 1;
@@ -99,11 +104,14 @@ final class KeptRecords {
     /** Its queue entry proves that a record is of this log, and not of another history or a deleted topic. */
     boolean hasEntry(SourceRecord record) {
         return store.storedQueues()
-                .first(record.topic(), record.queueId(), record.queueOffset())
+                .first(
+                        record.topic(),
+                        record.queueId(),
+                        record.queueOffset(),
+                        record.queueOffset() + 1)
                 .filter(
                         it ->
-                                it.queueOffset() == record.queueOffset()
-                                        && it.physicalOffset() == record.physicalOffset()
+                                it.physicalOffset() == record.physicalOffset()
                                         && it.recordBytes() == record.recordBytes())
                 .filter(
                         it ->
@@ -112,15 +120,24 @@ final class KeptRecords {
                 .isPresent();
     }
 
-    /** A queue that was built from a damaged log has a gap in place of the entries of lost records. */
-    boolean fitsGap(SourceRecord record) {
-        return store.storedQueues()
-                .first(record.topic(), record.queueId(), record.queueOffset())
-                .filter(
-                        next ->
-                                next.queueOffset() > record.queueOffset()
-                                        && next.physicalOffset() > record.physicalOffset())
-                .isPresent();
+    /**
+     * A queue that was built from a damaged log has a gap in place of the entries of lost records. The test is for
+     * the records of one object in their order, so it looks for the end of each gap once.
+     */
+    Predicate<SourceRecord> fitsGap() {
+        Map<Integer, Place> nextByQueue = new HashMap<>();
+        return record -> {
+            long at = record.queueOffset();
+            Place next = nextByQueue.get(record.queueId());
+            if (next == null || next.queueOffset() < at) {
+                next =
+                        store.storedQueues()
+                                .first(record.topic(), record.queueId(), at)
+                                .orElse(NO_MORE);
+                nextByQueue.put(record.queueId(), next);
+            }
+            return next.queueOffset() > at && next.physicalOffset() > record.physicalOffset();
+        };
     }
 
     List<SourceRecord> read(ObjectIndex object, Block block) throws IOException {

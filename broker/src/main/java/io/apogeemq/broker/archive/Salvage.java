@@ -203,7 +203,8 @@ final class Salvage {
             ObjectIndex object = archive.reader.index(name);
             if (!isFifo(object.topic()) && overlaps(damage, object.logFrom(), object.logTo())) {
                 var kept = new KeptRecords(store, archive);
-                copy(object, it -> kept.hasEntry(it) || (isIn(damage, it) && kept.fitsGap(it)));
+                Predicate<SourceRecord> fitsGap = kept.fitsGap();
+                copy(object, it -> kept.hasEntry(it) || (isIn(damage, it) && fitsGap.test(it)));
             }
         } catch (DamagedObject | NoSuchFileException e) {
             log.warn("a foreign object can't be read object={}", name, e);

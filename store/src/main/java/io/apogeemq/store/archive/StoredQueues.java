@@ -98,12 +98,18 @@ public final class StoredQueues {
 
     /** The first record from a queue offset on, by its queue entry: it may be damaged. */
     public Optional<Place> first(String topic, int queueId, long queueOffset) {
+        return first(topic, queueId, queueOffset, Long.MAX_VALUE);
+    }
+
+    /** The same below an end, which saves the walk through the rest of a gap. */
+    public Optional<Place> first(String topic, int queueId, long queueOffset, long end) {
         ConsumeQueue queue = queues.find(topic, queueId).orElse(null);
         if (queue == null) {
             return Optional.empty();
         }
         var entry = new EntryBuffer(1);
-        for (long at = Math.max(queueOffset, queue.minOffset()); at < queue.maxOffset(); at++) {
+        long below = Math.min(end, queue.maxOffset());
+        for (long at = Math.max(queueOffset, queue.minOffset()); at < below; at++) {
             try {
                 queue.readOne(at, entry);
             } catch (IOException e) {
