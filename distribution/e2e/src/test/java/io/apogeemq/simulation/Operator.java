@@ -124,8 +124,7 @@ final class Operator {
     void emptySlaveAfterGap() {
         if (hasPromotedAcrossGap && isForeign(slave())) {
             hasPromotedAcrossGap = false;
-            slave().replaceDisk(new SimulatedDisk(0));
-            slave().caughtUp(); // so that no later check excuses it
+            empty(slave());
         }
     }
 
@@ -134,9 +133,13 @@ final class Operator {
         boolean isBehind =
                 !slave.log().isEmpty() && slave.log().lastKey() < promises.master().logStart();
         if (isBehind && isForeign(slave)) {
-            slave.replaceDisk(new SimulatedDisk(0));
-            slave.caughtUp(); // so that no later check excuses it
+            empty(slave);
         }
+    }
+
+    private static void empty(BrokerHost slave) {
+        slave.replaceDisk(new SimulatedDisk(0));
+        slave.caughtUp(); // so that no later check excuses it
     }
 
     // ---- looking; all of it waits
