@@ -4,6 +4,9 @@ import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,7 @@ record StandaloneProcess(OsProcess process) implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of("sh", Install.shared().script("mqstandalone").toString()));
         command.addAll(ports);
+        command.addAll(List.of("-c", ownConfig(folder).toString()));
         command.addAll(List.of("--noConsole", "mappedFileSizeCommitLog=16m"));
         command.addAll(List.of("brokerIP1=localhost", "brokerIP2=127.0.0.1"));
         command.addAll(List.of(settings));
@@ -46,6 +50,19 @@ record StandaloneProcess(OsProcess process) implements AutoCloseable {
         OsProcess process = OsProcess.start("standalone", folder, environment, command);
         process.awaitStart(line -> line.startsWith("gRPC endpoint"), "that it serves gRPC");
         return new StandaloneProcess(process);
+    }
+
+    /** The broker saves changes of its settings, which must not reach the servers of other tests. */
+    private static Path ownConfig(Path folder) {
+        Path file = folder.resolve("broker.conf");
+        try {
+            Files.createDirectories(folder);
+            return Files.exists(file)
+                    ? file
+                    : Files.copy(Install.shared().home().resolve("conf/broker.conf"), file);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write '" + file + "'", e);
+        }
     }
 
     String nameServers() {
