@@ -58,7 +58,8 @@ class DifferentialIT {
     private static final Function<Stage, Play> ALONE = SettingsPlay::new;
 
     /** These make no random choice, so only the first seed plays them. */
-    private static final List<Function<Stage, Play>> UNSEEDED = List.of(ALONE, ChangePlay::new);
+    private static final List<Function<Stage, Play>> UNSEEDED =
+            List.of(ALONE, ChangePlay::new, ClonePlay::new);
 
     private static final Map<String, String> SETTINGS =
             Map.of(

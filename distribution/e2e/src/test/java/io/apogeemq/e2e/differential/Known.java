@@ -151,6 +151,11 @@ record Known(String row, String step, String apache, String ours) {
                             "22",
                             "0 offset=0"),
                     new Known(
+                            "A commit for one group of the offset that the connection was just shown for another (208), as in `cloneGroupOffset`",
+                            "offset of a clone",
+                            "0 offset=2",
+                            "0 offset=0"),
+                    new Known(
                             "The offset of a new group with `CONSUME_FROM_TIMESTAMP`",
                             "offset of a group that begins at a time",
                             "0 offset=0",
