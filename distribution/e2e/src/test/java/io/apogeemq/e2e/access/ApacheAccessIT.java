@@ -283,12 +283,19 @@ class ApacheAccessIT {
     private static void assertOnlyRulesAreCopied() {
         String other = cluster.startBroker("b", secured.with("brokerName", "other")).address();
         String copy = " -f " + cluster.address("a") + " -t " + other;
+        // A broker takes the users of the others when it starts, so this one is made later.
+        String create = "createUser -u later -p its-second-secret -t Normal -b ";
+        mqadmin(ADMIN, create + cluster.address("a"));
+        mqadmin(
+                ADMIN,
+                "createAcl -s User:later -r Topic:Made* -a Pub -d Allow -b "
+                        + cluster.address("a"));
 
         assertContains(
-                "use ApogeeMQ's 'mqadmin copyUser'", mqadmin(ADMIN, "copyUser -u made" + copy));
-        mqadmin(ADMIN, "createUser -u made -p its-second-secret -t Normal -b " + other);
-        assertContains("success", mqadmin(ADMIN, "copyAcl -s User:made" + copy));
-        assertContains("Topic:Made*", mqadmin(ADMIN, "getAcl -s User:made -b " + other));
+                "use ApogeeMQ's 'mqadmin copyUser'", mqadmin(ADMIN, "copyUser -u later" + copy));
+        mqadmin(ADMIN, create + other);
+        assertContains("success", mqadmin(ADMIN, "copyAcl -s User:later" + copy));
+        assertContains("Topic:Made*", mqadmin(ADMIN, "getAcl -s User:later -b " + other));
         cluster.stop("b");
     }
 
