@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * again on the same port and the same store. Confined to the test's thread.
  */
 public final class ServerProcess implements AutoCloseable {
+    /** The hosts of a test's network are link-local, so a server without access control must be told of them. */
+    public static final String ALL_HOSTS = "127.0.0.0/8,::1,169.254.0.0/16,fc00::/7";
+
     private final Host host;
     private final String script;
     private final Path folder;
@@ -211,9 +214,8 @@ public final class ServerProcess implements AutoCloseable {
         starts++;
         Map<String, String> environment = new HashMap<>();
         environment.put("JAVA_OPT_EXT", javaOptions + " -Dapogeemq.logDir=.");
-        if (!host.equals(
-                Host.LOCAL)) { // the hosts of a Network are link-local, which is not private
-            environment.put("APOGEE_ADMIN_ADDRESSES", "127.0.0.0/8,::1,169.254.0.0/16,fc00::/7");
+        if (!host.equals(Host.LOCAL)) {
+            environment.put("APOGEE_ADMIN_ADDRESSES", ALL_HOSTS);
         }
         process =
                 OsProcess.start(

@@ -59,8 +59,9 @@ final class ElectedGroup implements AutoCloseable {
             IntFunction<Map<String, String>> ofBroker) {
         this.folder = folder;
         Install install = Install.shared();
-        namesrv =
-                ServerProcess.namesrv(install, folder.resolve("namesrv"), ofNamesrv, JAVA_OPTIONS);
+        Map<String, String> open = new HashMap<>(ofNamesrv);
+        open.put("adminAddresses", ServerProcess.ALL_HOSTS);
+        namesrv = ServerProcess.namesrv(install, folder.resolve("namesrv"), open, JAVA_OPTIONS);
         controller =
                 ServerProcess.controller(
                         network.newHost(), install, folder.resolve("controller"), JAVA_OPTIONS);
