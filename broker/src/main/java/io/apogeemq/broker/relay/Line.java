@@ -135,7 +135,7 @@ final class Line {
             if (waiting.firstEntry().getValue().isLongPoll() && isEnding()) {
                 held--;
                 waiting.pollFirstEntry().getValue().answerNothing();
-            } else if (inFlight.isEmpty() && role.takesRequests()) {
+            } else if (inFlight.isEmpty() && role.takes(waiting.firstEntry().getValue())) {
                 held--;
                 waiting.pollFirstEntry().getValue().handleIn(role);
             } else if (master.isPresent() && maySendTo(master.get())) {

@@ -140,6 +140,12 @@ public final class RelayFeature {
         return relay.keeper().hasResignedFrom(epoch);
     }
 
+    /** A one-way send goes on waiting while too few replicas are in sync, since nobody would repeat it. */
+    boolean takes(Passed held) {
+        return takesRequests()
+                && !(held.isOneWay() && held.isSend() && replicas.get().shortage().isPresent());
+    }
+
     boolean takesRequests() {
         if (!leads()) {
             return false;

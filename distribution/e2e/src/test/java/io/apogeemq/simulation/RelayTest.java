@@ -311,6 +311,30 @@ class RelayTest {
                 });
     }
 
+    /** The master withdraws its resignation, and then has too few replicas to take what it has held. */
+    @Test
+    void oneWaySendsOutlastAHandOverWhoseSuccessorsAreAway() {
+        play(
+                client -> {
+                    List<String> sent = names(12);
+                    for (BrokerHost successor : cluster.brokers.subList(0, 2)) {
+                        successor.process().freeze(3 * Timeline.SECOND);
+                    }
+                    // The resignation waits for the confirmation of this one.
+                    client.oneway(master.address(), message(TOPIC, sent.get(0)));
+                    master.stop(ScriptedCluster.FOR_GOOD);
+                    cluster.time.sleep(250 * Timeline.MILLISECOND);
+                    cluster.restartControllers(3 * Timeline.SECOND);
+                    for (String name : sent.subList(1, sent.size())) {
+                        client.oneway(master.address(), message(TOPIC, name));
+                        cluster.time.sleep(250 * Timeline.MILLISECOND);
+                    }
+                    cluster.pass(15);
+
+                    assertEquals(sent, cluster.queue(cluster.leader()));
+                });
+    }
+
     @Test
     void oneWaySendsDoNotWaitForAMasterForever() {
         play(
