@@ -113,9 +113,9 @@ public final class BenchCommand implements CommandList {
     }
 
     private static BenchOptions parse(Invocation call) {
-        String nameServers = call.nameServers();
         Arguments arguments = call.arguments();
         Load load = oneOf(Load.class, "load", arguments.text("load").orElse("produce"));
+        String nameServers = load == Load.DISK ? "" : call.nameServers();
         Way way = way(call, load);
         int rate = arguments.intOr("rate", defaultRate(load), 0, Integer.MAX_VALUE);
         if (rate == 0 && (load == Load.TIMED || load == Load.BURST)) {
