@@ -5,6 +5,7 @@ import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.admin.operation.UnsafeDefaults;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.access.Action;
@@ -103,7 +104,7 @@ final class YamlExport {
         if (set.stored().isPresent()) {
             return set.stored().map(it -> it.get(key.name()));
         }
-        return Optional.ofNullable(set.config().get(key.name()))
+        return Optional.ofNullable(UnsafeDefaults.removedFrom(set.config()).get(key.name()))
                 .filter(it -> key.problemWith(it).isEmpty() && !key.isDefault(it));
     }
 

@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.admin.operation.UnsafeDefaults;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -19,21 +20,14 @@ import java.util.stream.Stream;
 
 /** Where our defaults are safer than Apache's in a way that an operator of its cluster will meet. Threads: stateless. */
 final class SaferDefaults {
+    private static final String FLUSH = "flushDiskType";
     private static final String FORCED_DELETION = "cleanFileForciblyEnable";
-
-    /** Apache's broker reports these whether its file has them or not, so nothing advises carrying them over. */
-    private static final Map<String, String> OF_APACHE =
-            Map.of(FORCED_DELETION, "true", "timerMaxDelaySec", "259200");
 
     private SaferDefaults() {}
 
-    static boolean isApaches(String key, String value) {
-        return value.equals(OF_APACHE.get(key));
-    }
-
     /** Whether one broker has Apache's default, and the other has ours. */
     static boolean areTheDefaults(String key, String theirs, String ours) {
-        return isApaches(key, theirs)
+        return UnsafeDefaults.contains(key, theirs)
                 && BrokerConfigKeys.SCHEMA
                         .key(key)
                         .map(it -> SettingValue.of(key, it.defaultText()))
@@ -46,6 +40,9 @@ final class SaferDefaults {
         List<Advice> found = new ArrayList<>();
         if (isOn(settings, FORCED_DELETION)) {
             found.add(note("full-disk", Map.of()));
+        }
+        if (UnsafeDefaults.contains(FLUSH, settings.getOrDefault(FLUSH, ""))) {
+            found.add(note("flush", Map.of()));
         }
         if (!isOn(settings, "aclEnable") && !isOn(settings, "authenticationEnabled")) {
             List<String> strangers = publicAddresses(admin, broker.address(), set);

@@ -2,6 +2,7 @@ package io.apogeemq.admin.migrate;
 
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.admin.operation.UnsafeDefaults;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.common.config.ConfigKey;
@@ -75,7 +76,7 @@ final class SettingChanges {
 
     private static void compare(ConfigKey key, String value, List<Advice> found) {
         if (key.problemWith(value).isEmpty()
-                && !SaferDefaults.isApaches(key.name(), value)
+                && !UnsafeDefaults.contains(key.name(), value)
                 && !SettingValue.of(key.name(), value)
                         .equals(SettingValue.of(key.name(), key.defaultText()))) {
             found.add(

@@ -4,6 +4,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.admin.operation.UnsafeDefaults;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Secret;
@@ -71,7 +72,12 @@ final class Survivors {
                         .filter(it -> it.alive() && !masters.contains(it.brokerAddress()))
                         .map(Replica::brokerAddress)
                         .toList();
-        masters.forEach(it -> settings.put(it, call.admin().cluster().brokerConfig(it)));
+        masters.forEach(
+                it ->
+                        settings.put(
+                                it,
+                                UnsafeDefaults.removedFrom(
+                                        call.admin().cluster().brokerConfig(it))));
         stored.addAll(settings.get(masters.get(0)).keySet());
         for (String master : masters) {
             stored.retainAll(
@@ -80,7 +86,7 @@ final class Survivors {
         for (String slave : slaves) {
             Asked.of(slave, () -> call.admin().cluster().brokerConfig(slave))
                     .answer()
-                    .ifPresent(it -> settings.put(slave, it));
+                    .ifPresent(it -> settings.put(slave, UnsafeDefaults.removedFrom(it)));
         }
     }
 

@@ -1,0 +1,31 @@
+package io.apogeemq.admin.operation;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Apache's broker and release 0.9.0 report these values whether anybody has chosen them or not, so no tool carries them over. */
+public final class UnsafeDefaults {
+    private static final Map<String, String> VALUES =
+            Map.of(
+                    "flushDiskType",
+                    "ASYNC_FLUSH",
+                    "cleanFileForciblyEnable",
+                    "true",
+                    "timerMaxDelaySec",
+                    "259200");
+
+    private UnsafeDefaults() {}
+
+    public static boolean contains(String key, String value) {
+        return value.equals(VALUES.get(key));
+    }
+
+    /** The settings of a broker without them. A broker that knows {@code clientAddresses} reports only those that were chosen. */
+    public static Map<String, String> removedFrom(Map<String, String> settings) {
+        Map<String, String> chosen = new TreeMap<>(settings);
+        if (!settings.containsKey("clientAddresses")) {
+            VALUES.forEach(chosen::remove);
+        }
+        return chosen;
+    }
+}
