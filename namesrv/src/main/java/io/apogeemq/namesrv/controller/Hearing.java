@@ -273,7 +273,10 @@ final class Hearing {
                         .filter(leader::hasAllOf)
                         .count();
         int minCopies = heard.stream().mapToInt(it -> it.heartbeat.minCopies()).min().orElseThrow();
-        boolean hasAll = heard.stream().filter(this::counts).allMatch(leader::hasAllOf);
+        // While a member is absent, an incomplete one may have lost what both had.
+        boolean hasAll =
+                heard.size() == group.members().size()
+                        && heard.stream().filter(this::counts).allMatch(leader::hasAllOf);
         long cleared = hasAll ? heard.size() : withoutTail;
         return isAgreed(leader, this::counts) && group.members().size() - cleared < minCopies;
     }
