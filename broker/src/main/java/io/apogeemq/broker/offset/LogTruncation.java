@@ -96,7 +96,7 @@ public final class LogTruncation {
      * A client, by id or address, that reads a queue for a group; with an empty group: that queried
      * its offsets.
      */
-    private record Reader(Object client, String group, String topic, int queueId) {}
+    record Reader(Object client, String group, String topic, int queueId) {}
 
     /** @param ends by queue id, where an adopted archive ends; null for a topic that is watched on suspicion */
     private record NewTopic(List<Long> ends, long sinceNanos) {
@@ -129,6 +129,7 @@ public final class LogTruncation {
 
     private final Map<String, SortedMap<Integer, Long>> ends; // by topic and queue id; else 0
     private volatile LaterTopics laterTopics = LaterTopics.NONE;
+    private volatile ReadersInStep inStep = new ReadersInStep();
     private volatile boolean isWatching;
     private volatile boolean isSuspicion;
     private volatile boolean followsCut;
@@ -214,6 +215,15 @@ public final class LogTruncation {
         }
     }
 
+    /** Shares what it knows of broadcasting consumers with other masters. Call before the ports open. */
+    void share(ReadersInStep known) {
+        inStep = known;
+    }
+
+    public ReadersInStep inStep() {
+        return inStep;
+    }
+
     /** A replica has followed this log up to an offset. If that covers the log at the start, the store was not replaced. */
     public synchronized void onEqualReplica(long logEnd) {
         if (isSuspicion && logEnd >= end(ends, LOG_END, 0)) {
@@ -226,6 +236,7 @@ public final class LogTruncation {
     void onCreated(String topic) {
         if (newTopics.putIfAbsent(topic, new NewTopic(null, clock.nanoTime())) == null) {
             laterTopics.onCreated(topic);
+            inStep.forget(topic);
         }
     }
 
@@ -233,6 +244,7 @@ public final class LogTruncation {
     void onAdopted(String topic, List<Long> queueEnds) {
         newTopics.put(topic, new NewTopic(queueEnds, clock.nanoTime()));
         readers.keySet().removeIf(it -> it.topic.equals(topic));
+        inStep.forget(topic);
     }
 
     /** A watch from where the queues ended at a {@link RecentCut}. Groups are trusted only up to their commits. */
@@ -561,6 +573,7 @@ public final class LogTruncation {
         if (hasEnded && !isWatching) {
             readers.keySet().removeIf(it -> !newTopics.containsKey(it.topic));
             lightReaders.clear();
+            inStep.forget();
             if (newTopics.isEmpty()) {
                 clientIds.clear();
             }
@@ -629,7 +642,7 @@ public final class LogTruncation {
 
     /** A client that started before its first heartbeat is known by its address. */
     private boolean isKnown(Reader reader, Connection connection) {
-        if (readersOf(reader.topic).containsKey(reader)) {
+        if (readersOf(reader.topic).containsKey(reader) || inStep.contains(reader)) {
             return true;
         }
         boolean isKnown =
@@ -651,6 +664,9 @@ public final class LogTruncation {
         ConcurrentMap<Reader, Long> known = readersOf(reader.topic);
         if (known.size() < MAX_READERS) {
             known.put(reader, offset);
+            if (reader.client instanceof String && consumers.find(reader.group).isBroadcasting()) {
+                inStep.add(reader);
+            }
         } else if (watches(reader.topic)) {
             boolean isLight = LightQueueName.isLight(reader.topic);
             log.warn(

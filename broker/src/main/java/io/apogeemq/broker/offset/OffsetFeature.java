@@ -58,6 +58,7 @@ import java.util.function.BiConsumer;
 public final class OffsetFeature {
     private static final Lasting<ConsumerOffsets> COMMITTED = new Lasting<>();
     private static final Lasting<OffsetTable> TABLE = new Lasting<>();
+    private static final Lasting<ReadersInStep> IN_STEP = Lasting.withPorts();
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
     private final MessageStore store;
@@ -88,6 +89,10 @@ public final class OffsetFeature {
         consumers = groups.consumers();
         progress = new Progress(committed, consumers, store);
         truncation = openTruncation(host, takeover, topics);
+        truncation.share(IN_STEP.in(host, ReadersInStep::new));
+        if (host.isMaster()) {
+            truncation.inStep().lead(leadership.epoch(), !takeover.mayBeShort());
+        }
 
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
         if (host.isMaster()) {
@@ -319,7 +324,11 @@ public final class OffsetFeature {
         if (areGroupsAhead || (mayBeShort && store.offsets().max() > 0)) {
             cut.mark(store.offsets().max());
         }
-        host.every(EXPIRY_INTERVAL, "cut-expiry", () -> cut.expire(host.clock().nanoTime()));
+        host.every(
+                EXPIRY_INTERVAL,
+                "cut-expiry",
+                () -> cut.expire(host.clock().nanoTime()),
+                host.admin());
         var opened =
                 LogTruncation.open(
                         store.smallFiles(),

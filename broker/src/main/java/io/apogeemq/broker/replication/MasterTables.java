@@ -4,6 +4,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetTable;
+import io.apogeemq.broker.offset.ReadersInStep;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.broker.state.StateJournal;
@@ -50,11 +51,13 @@ public final class MasterTables {
 
     private static final String HELD_BY = "logHeldBy";
     private static final String READERS = "logReaders";
+    static final String IN_STEP = "readersInStep";
     private final MessageStore store;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
     private final OffsetTable offsets;
     private final ConsumerOffsets committed;
+    private final ReadersInStep inStep;
     private final StateJournal journal;
     private final Confirmations confirmations;
     private final StateTransfer transfer;
@@ -73,6 +76,7 @@ public final class MasterTables {
         this.groups = core.groups().configs();
         this.offsets = core.offsets().table();
         this.committed = core.offsets().committed();
+        this.inStep = core.offsets().truncation().inStep();
         this.journal = core.state().journal();
         this.confirmations = core.state().confirmations();
         this.transfer = new StateTransfer(core.host().clock());
@@ -121,7 +125,7 @@ public final class MasterTables {
         LogHolders holders = store.retention().unread().holders();
         return out -> {
             out.beginObject().member("progress", progress);
-            cut.ifPresent(it -> out.member(RecentCut.NAME, it));
+            cut.ifPresent(it -> out.member(RecentCut.NAME, it).strings(IN_STEP, inStep.fields()));
             if (!holders.names().isEmpty()) {
                 out.member(HELD_BY, holders.names())
                         .strings(READERS, List.copyOf(holders.clientIds()));

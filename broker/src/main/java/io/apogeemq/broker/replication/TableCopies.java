@@ -244,6 +244,12 @@ public final class TableCopies implements AutoCloseable {
                 .heldBy(state.map(MasterTables::holdersIn).orElse(LogHolders.NONE));
         state.filter(it -> it.has(RecentCut.NAME))
                 .ifPresent(it -> noteCut(it.requireLong(RecentCut.NAME)));
+        truncation
+                .inStep()
+                .replace(
+                        link.master().epoch(),
+                        state.map(it -> it.arrayOrEmpty(MasterTables.IN_STEP).toStrings())
+                                .orElse(List.of()));
         return hasMasterJournal
                 ? new Fetched(
                         state.get().requireObject("progress").as(ReplicaTables.class),

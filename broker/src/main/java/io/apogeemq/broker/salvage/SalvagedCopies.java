@@ -152,6 +152,7 @@ final class SalvagedCopies {
             long end = store.offsets().max();
             new RecentCut(store).mark(end);
             core.offsets().truncation().learnOfCut(store, end);
+            core.offsets().truncation().inStep().forget();
             watchedCut = partedAt;
         }
     }
