@@ -11,6 +11,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
@@ -89,9 +90,26 @@ class DegradedLocksTest {
         }
     }
 
+    private record Direct() implements Workers {
+        @Override
+        public boolean tryExecute(Runnable task) {
+            task.run();
+            return true;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public void close() {}
+    }
+
     private LockJournal journal(QueueLocks locks, MessageStore store, AckPolicy policy) {
         HostAddress host = HostAddress.of(new byte[4], 1);
-        return new LockJournal(locks, store, host, policy, () -> false, timer, Clock.SYSTEM);
+        return new LockJournal(
+                locks, store, host, policy, () -> false, timer, new Direct(), Clock.SYSTEM);
     }
 
     /** Apache's client does not repeat it. */

@@ -2,6 +2,7 @@ package io.apogeemq.broker.lock;
 
 import io.apogeemq.broker.group.QueueLocks;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import java.time.Duration;
@@ -23,7 +24,8 @@ import java.util.concurrent.TimeUnit;
  * confirmed, every successor reserves these queues, whoever has them. When confirmations are quick again, or before a
  * hand-over, it journals the true holders. A cover is an ordinary grant, which earlier releases reserve for one lease.
  *
- * <p>Threads: guarded by its monitor, under which all grants are appended.
+ * <p>Threads: guarded by its monitor, under which all grants are staged. Io threads take it, so the log is written without it.
+ * Reviews run on a worker, because a hung disk must not hold up the scheduler.
  */
 final class Covers {
     /** Tools show it as the holder after a failover. */
@@ -43,13 +45,16 @@ final class Covers {
 
         void release(LockBatchRequestBody locks);
 
+        /** Writes what the other two have staged. */
+        void write();
+
         /** False once this broker has resigned. */
         boolean mayGrant();
 
         /** The end of the log, which the replicas are asked to confirm. */
         long end();
 
-        /** Whether every broker that can be elected has the log up to there. */
+        /** Whether every broker that can be elected has the log up to there, and this one has flushed it if it must. */
         boolean isKnownToSuccessors(long end);
     }
 
@@ -66,12 +71,19 @@ final class Covers {
     private final QueueLocks locks;
     private final Journal journal;
     private final ScheduledExecutorService timer;
+    private final Workers workers;
     private final Clock clock;
     private final Map<String, OfGroup> covered = new TreeMap<>();
     private final Set<String> watched = new HashSet<>(); // groups with a grant that may be late
     private boolean isReviewPlanned;
 
-    Covers(QueueLocks locks, Journal journal, ScheduledExecutorService timer, Clock clock) {
+    Covers(
+            QueueLocks locks,
+            Journal journal,
+            ScheduledExecutorService timer,
+            Workers workers,
+            Clock clock) {
+        this.workers = workers;
         this.locks = locks;
         this.journal = journal;
         this.timer = timer;
@@ -79,7 +91,15 @@ final class Covers {
     }
 
     /** Journals a grant, unless a cover allows it. Returns whether its answer must wait for the end of the log. */
-    synchronized boolean grant(LockBatchRequestBody held) {
+    boolean grant(LockBatchRequestBody held) {
+        boolean isJournaled = stageGrant(held);
+        if (isJournaled) {
+            journal.write();
+        }
+        return isJournaled;
+    }
+
+    private synchronized boolean stageGrant(LockBatchRequestBody held) {
         OfGroup group = covered.get(held.consumerGroup());
         if (group == null) {
             journal.grant(held);
@@ -103,8 +123,11 @@ final class Covers {
     }
 
     /** Call before a hand-over or a stop. */
-    synchronized void endAll() {
-        List.copyOf(covered.keySet()).forEach(this::end);
+    void endAll() {
+        synchronized (this) {
+            List.copyOf(covered.keySet()).forEach(this::end);
+        }
+        journal.write();
     }
 
     /** A confirmation that never comes means a failover, which a cover would only make longer. */
@@ -197,8 +220,19 @@ final class Covers {
     }
 
     private void later(Runnable task) {
+        Runnable review =
+                () -> {
+                    task.run();
+                    journal.write();
+                };
+        Runnable handOn =
+                () -> {
+                    if (!workers.tryExecute(review) && !workers.isClosed()) {
+                        later(task);
+                    }
+                };
         try {
-            timer.schedule(task, QUICK.toNanos(), TimeUnit.NANOSECONDS);
+            timer.schedule(handOn, QUICK.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The role has ended, and nothing is granted any more.
         }

@@ -58,6 +58,7 @@ public final class LockFeature {
                         core.acks(),
                         core.state().journal()::isResigning,
                         host.scheduler(),
+                        host.replication(),
                         host.clock());
         core.state().journal().onResign(journal::recordHolders);
         host.onStop("queue locks", journal::recordHolders);

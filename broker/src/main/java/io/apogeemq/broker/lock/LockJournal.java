@@ -5,6 +5,7 @@ import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.QueueLocks;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.RecordDecoder;
@@ -17,6 +18,7 @@ import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreException;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
@@ -70,9 +72,15 @@ public final class LockJournal implements LockKeeper {
             AckPolicy ackPolicy,
             BooleanSupplier isResigning,
             ScheduledExecutorService timer,
+            Workers workers,
             Clock clock) {
         this.covers =
-                new Covers(locks, new Records(ackPolicy.replicas(), isResigning), timer, clock);
+                new Covers(
+                        locks,
+                        new Records(ackPolicy.replicas(), isResigning),
+                        timer,
+                        workers,
+                        clock);
         this.locks = locks;
         this.store = store;
         this.host = host;
@@ -179,7 +187,8 @@ public final class LockJournal implements LockKeeper {
         if (isRestored || !keepEarly(given)) {
             LockKeeper.super.unlock(held, given);
         }
-        append(given, OF_RELEASE);
+        stage(given, OF_RELEASE);
+        write();
     }
 
     private synchronized boolean keepEarly(LockBatchRequestBody given) {
@@ -198,18 +207,26 @@ public final class LockJournal implements LockKeeper {
     }
 
     /** A record that the store refuses is left out, and false is returned: a full disk must not stop consumers. */
-    private boolean append(LockBatchRequestBody change, byte[] properties) {
+    private boolean stage(LockBatchRequestBody change, byte[] properties) {
         boolean isWhole = true;
         List<MessageQueue> queues = change.mqSet().stream().distinct().toList();
         for (int from = 0; from < queues.size(); from += QUEUES_PER_RECORD) {
             int to = Math.min(from + QUEUES_PER_RECORD, queues.size());
             byte[] body = change.with(queues.subList(from, to)).toJson();
             var receipt = new AppendReceipt();
-            store.append(
+            store.stage(
                     AppendRequest.internal(TOPIC, host, store.now(), body, properties), receipt);
             isWhole &= receipt.isStored();
         }
         return isWhole;
+    }
+
+    private void write() {
+        try {
+            store.publish();
+        } catch (StoreException e) {
+            log.debug("locks are not journaled, since the store has stopped", e);
+        }
     }
 
     private final class Records implements Covers.Journal {
@@ -223,29 +240,34 @@ public final class LockJournal implements LockKeeper {
 
         @Override
         public boolean grant(LockBatchRequestBody held) {
-            return append(held, OF_GRANT);
+            return stage(held, OF_GRANT);
         }
 
         @Override
         public void release(LockBatchRequestBody given) {
-            append(given, OF_RELEASE);
+            stage(given, OF_RELEASE);
+        }
+
+        @Override
+        public void write() {
+            LockJournal.this.write();
         }
 
         @Override
         public boolean mayGrant() {
-            return replicas.hasSuccessors() && !isResigning.getAsBoolean();
+            return !isResigning.getAsBoolean();
         }
 
         @Override
         public long end() {
-            long end = store.offsets().max();
+            long end = store.replicaLog().appendedOffset();
             replicas.mustConfirm(end);
             return end;
         }
 
         @Override
         public boolean isKnownToSuccessors(long end) {
-            return !replicas.mayDiscard(end);
+            return end <= store.persistedOffset() && !replicas.mayDiscard(end);
         }
     }
 }
