@@ -80,7 +80,6 @@ broker:
     brokerClusterName: DefaultCluster
     # No message is accepted that only one pod would have.
     minInSyncReplicas: 2
-    flushDiskType: ASYNC_FLUSH
   javaOptions: ""
   # What the JVM leaves of the memory is the page cache, from which consumers read.
   resources:

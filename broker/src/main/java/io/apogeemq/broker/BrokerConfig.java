@@ -25,6 +25,7 @@ import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import io.apogeemq.store.timer.TimerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,7 +150,7 @@ public record BrokerConfig(
                 values.text(BrokerConfigKeys.REGION_ID),
                 values.bool(BrokerConfigKeys.TRACE_ON),
                 (int) values.bytes(BrokerConfigKeys.MAX_MESSAGE_SIZE),
-                isSyncFlush(values),
+                flushMode(values).flushesFirst(true),
                 ackTimeout(values),
                 DelayKeys.levels(values).size(),
                 values.duration(DelayKeys.TIMER_MAX_DELAY));
@@ -181,8 +182,7 @@ public record BrokerConfig(
         StoreConfig defaults = StoreConfig.defaults(root);
         FlushConfig flush =
                 new FlushConfig(
-                        values.enumOf(
-                                BrokerConfigKeys.FLUSH_DISK_TYPE, FlushConfig.FlushMode.class),
+                        flushMode(values),
                         values.duration(BrokerConfigKeys.FLUSH_INTERVAL_COMMIT_LOG));
         int logFileBytes = (int) values.bytes(BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG);
         try {
@@ -213,9 +213,10 @@ public record BrokerConfig(
         }
     }
 
-    private static boolean isSyncFlush(ConfigValues values) {
-        return values.enumOf(BrokerConfigKeys.FLUSH_DISK_TYPE, FlushConfig.FlushMode.class)
-                == FlushConfig.FlushMode.SYNC_FLUSH;
+    private static FlushMode flushMode(ConfigValues values) {
+        return values.isSet(BrokerConfigKeys.FLUSH_DISK_TYPE)
+                ? values.enumOf(BrokerConfigKeys.FLUSH_DISK_TYPE, FlushMode.class)
+                : FlushMode.MASTER_FLUSH;
     }
 
     /** The settings of an elected master; empty if the configuration decides who that is. */

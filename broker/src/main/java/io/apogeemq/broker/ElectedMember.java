@@ -7,6 +7,7 @@ import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverConfig;
+import io.apogeemq.broker.failover.FlushSpeed;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.NodeSeat;
@@ -21,6 +22,7 @@ import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.FlushTimes;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.StoreFiles;
@@ -46,9 +48,10 @@ final class ElectedMember implements RoleKeeper.Broker {
     private final RoleKeeper keeper;
     private final Relay relay;
     private final StartingMembers starting;
-    private final boolean isSyncFlush;
-    private final Duration flushLimit;
+    private final FlushConfig flush;
+    private final Duration awaitedFlushLimit;
     private final WriteStall writeStall;
+    private final FlushSpeed flushSpeed;
     private final Stall flushing;
     private final Stall changing;
     private volatile boolean hasServed;
@@ -63,13 +66,11 @@ final class ElectedMember implements RoleKeeper.Broker {
         this.broker = broker;
         this.store = store;
         FailoverConfig failover = config.failover().orElseThrow();
-        FlushConfig flush = config.store().flush();
-        this.isSyncFlush = flush.isSync();
-        this.flushLimit =
-                isSyncFlush
-                        ? Collections.max(List.of(SYNC_FLUSH_STALL, failover.silenceLimit()))
-                        : OTHER_STALL.plus(flush.interval());
+        this.flush = config.store().flush();
+        this.awaitedFlushLimit =
+                Collections.max(List.of(SYNC_FLUSH_STALL, failover.silenceLimit()));
         this.writeStall = new WriteStall(machine);
+        this.flushSpeed = new FlushSpeed(machine.clock());
         this.flushing = new Stall(machine.clock());
         this.changing = new Stall(machine.clock());
         this.epochs = new LogEpochs(files, config.store().rootDir());
@@ -96,7 +97,7 @@ final class ElectedMember implements RoleKeeper.Broker {
     }
 
     Election election() {
-        return new Election(keeper::master, epochs, keeper::wake, keeper::dispute);
+        return new Election(keeper::master, epochs, keeper::wake, keeper::dispute, keeper::doubts);
     }
 
     /** This broker leads from an offset on; everything below must be on disk. */
@@ -194,6 +195,8 @@ final class ElectedMember implements RoleKeeper.Broker {
                 changing.lasts(
                         phase == Phase.CHANGING,
                         at.flushed() + at.dispatched() + store.repairAttempts());
+        Duration flushLimit =
+                flushesFirst() ? awaitedFlushLimit : OTHER_STALL.plus(flush.interval());
         boolean hangs = ofFlush.compareTo(flushLimit) > 0 || ofChange.compareTo(OTHER_STALL) > 0;
         if (phase == Phase.FAILED || store.isBroken() || hangs) {
             return Condition.LEAVING;
@@ -204,11 +207,20 @@ final class ElectedMember implements RoleKeeper.Broker {
         return store.isIncomplete() ? Condition.RECOVERING : Condition.READY;
     }
 
+    private boolean flushesFirst() {
+        return flush.mode().flushesFirst(broker.isMaster());
+    }
+
+    @Override
+    public FlushTimes flushTimes() {
+        return flush.isAwaited() ? flushSpeed.measure(store.get()) : FlushTimes.UNKNOWN;
+    }
+
     @Override
     public Duration writeStall() {
         boolean takesOver = broker.phase() == Phase.CHANGING && keeper.master().isEmpty();
         boolean isFlushAwaited =
-                isSyncFlush
+                flushesFirst()
                         || takesOver
                         || broker.term().filter(BrokerTerm::sendsAwaitDisk).isPresent();
         // A write that has failed stays unwritten, but does not hang.

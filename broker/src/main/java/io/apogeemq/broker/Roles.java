@@ -143,7 +143,7 @@ final class Roles implements AutoCloseable {
         // Without a power cut that may be damage. A slave learns late what was confirmed.
         if (elected.isPresent()
                 && store.get().damage().hasTornEnd()
-                && !store.get().mayHaveLostMessages()) {
+                && !store.get().hadPowerCut()) {
             store.markIncomplete();
         }
     }
@@ -319,6 +319,9 @@ final class Roles implements AutoCloseable {
             term = newTerm(leadership, inRole, before, e.duty());
         }
         term.onSettingsChange(() -> onSettingsChange.run());
+        if (next.isMaster()) { // a slave changes its mode only when it is about to append
+            store.get().flushAs(true);
+        }
         // A standby is complete when it has caught up, but a controller would replace it meanwhile.
         if (next.isMaster() && (!state.isStandby() || elected.isPresent())) {
             store.markComplete();

@@ -39,7 +39,11 @@ class SlowDiskTest {
 
     @Test
     void sendsWaitForTheDiskInOrderWhileAQuietTopicGoesOn() {
-        var sends = burst("maxUnflushedBytes=4m", "flushIntervalCommitLog=3600000");
+        var sends =
+                burst(
+                        "flushDiskType=ASYNC_FLUSH",
+                        "maxUnflushedBytes=4m",
+                        "flushIntervalCommitLog=3600000");
         assertTrue(calls.status("apogee.unflushedBytes") < 5 << 20);
 
         assertEquals(ResponseCode.SUCCESS, get(calls.send("Quiet", 7, 8)).code());

@@ -12,6 +12,7 @@ import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.dispatch.DispatchThread;
+import io.apogeemq.store.flush.FlushPolicy;
 import io.apogeemq.store.flush.FlushThread;
 import io.apogeemq.store.read.Visibility;
 import io.apogeemq.store.recovery.StoreOpener;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LogPipeline {
     private static final Duration DISPATCH_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration FLUSH_PATIENCE = Duration.ofMinutes(1);
 
     final OffsetWatermark flushed;
     final OffsetWatermark dispatched;
@@ -35,13 +37,14 @@ final class LogPipeline {
 
     private final CommitLog commitLog;
     private final WriteGate gate;
-    private final boolean waitsForDisk;
+    private final FlushPolicy policy;
     private final Runnable onWritten;
     private final Clock clock;
 
     /** @param onWritten called when the log may have grown */
     LogPipeline(
             StoreConfig config,
+            FlushPolicy policy,
             StoreOpener.Opened opened,
             CommitLog commitLog,
             WriteGate gate,
@@ -51,12 +54,12 @@ final class LogPipeline {
             Loops loops) {
         this.commitLog = commitLog;
         this.gate = gate;
-        this.waitsForDisk = config.flush().isSync();
+        this.policy = policy;
         this.onWritten = onWritten;
         this.clock = clock;
         this.flushed = new OffsetWatermark("flushed", opened.end());
         this.dispatched = new OffsetWatermark("dispatched", opened.end());
-        this.visibility = new Visibility(commitLog, flushed, waitsForDisk);
+        this.visibility = new Visibility(commitLog, flushed, policy);
         this.dispatchThread =
                 new DispatchThread(
                         commitLog,
@@ -72,6 +75,7 @@ final class LogPipeline {
                 new FlushThread(
                         commitLog,
                         config.flush(),
+                        policy,
                         flushed,
                         gate,
                         new FlushProgress(),
@@ -83,12 +87,16 @@ final class LogPipeline {
     private final class FlushProgress implements FlushThread.Listener {
         @Override
         public void flushed() {
-            confirm();
+            if (policy.flushesFirst()) {
+                confirmAndShow();
+            } else {
+                confirm();
+            }
         }
 
         @Override
         public void failed(IOException cause) {
-            if (waitsForDisk) {
+            if (policy.flushesFirst()) {
                 visibility.confirmed().fail(cause);
             }
         }
@@ -116,7 +124,7 @@ final class LogPipeline {
 
     void publish() {
         boolean isWritten = commitLog.appends().publish();
-        if (!waitsForDisk) {
+        if (!policy.flushesFirst()) {
             visibility.update();
             dispatchThread.showEarly();
         }
@@ -141,7 +149,7 @@ final class LogPipeline {
 
     /** The log may have grown. Hot. */
     void written() {
-        if (!waitsForDisk) {
+        if (!policy.flushesFirst()) {
             confirm();
         } else if (commitLog.writtenOffset() > flushed.value()) {
             flushThread.wake(); // confirms when the bytes are on disk
@@ -151,7 +159,7 @@ final class LogPipeline {
 
     /** The same for a master's bytes, which need not wake the dispatch each time. Hot. */
     void received() {
-        if (waitsForDisk) {
+        if (policy.flushesFirst()) {
             written();
         } else {
             confirmAndShowSoon();
@@ -159,7 +167,7 @@ final class LogPipeline {
         }
     }
 
-    /** For a master, whose consumers wait: the thread that has read a slave's report serves them too. */
+    /** For a master, whose consumers wait: the thread that has flushed, or has read a slave's report, serves them too. */
     void confirmAndShow() {
         visibility.update();
         dispatchThread.showEarly();
@@ -201,6 +209,11 @@ final class LogPipeline {
             flushThread.hurry();
         }
         return done;
+    }
+
+    void flushAs(boolean isMaster) {
+        policy.follow(isMaster, () -> clock.await(flush(), FLUSH_PATIENCE));
+        flushThread.wake(); // it may have to begin its intervals
     }
 
     LogOffsets offsets() {

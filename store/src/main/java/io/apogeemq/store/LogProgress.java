@@ -8,7 +8,7 @@ public interface LogProgress {
 
     LogOffsets offsets();
 
-    /** Everything below is on disk. Wait here under SYNC_FLUSH. */
+    /** Everything below is on disk. */
     OffsetWatermark flushed();
 
     /** Completes when all that is written now is on disk, without waiting for the flush interval. */
@@ -23,7 +23,7 @@ public interface LogProgress {
      */
     OffsetWatermark confirmed();
 
-    /** End of the log that this broker keeps: flushed under SYNC_FLUSH, else written. */
+    /** End of the log that this broker keeps: flushed if it flushes first, else written. */
     long persistedOffset();
 
     /**

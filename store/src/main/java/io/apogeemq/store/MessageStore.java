@@ -185,6 +185,11 @@ public final class MessageStore
         parts.follow();
     }
 
+    /** Flushes as this role must. Call before it appends or confirms anything. Waits for the disk. */
+    public void flushAs(boolean isMaster) {
+        parts.pipeline.flushAs(isMaster);
+    }
+
     /** Accepts messages from now on: ends {@link #follow}, at once. */
     public void lead() {
         parts.lead();
@@ -664,11 +669,16 @@ public final class MessageStore
     }
 
     /**
-     * Whether messages that consumers have seen can be missing at the end of the log: after a power cut under
-     * ASYNC_FLUSH, or when its last records are damaged. Their offsets are given to new ones.
+     * Whether messages that consumers have seen can be missing at the end of the log: after a power cut of a
+     * store that did not flush first, or when its last records are damaged. Their offsets are given to new ones.
      */
     public boolean mayHaveLostMessages() {
         return parts.opened.mayHaveLostMessages();
+    }
+
+    /** Whether the machine or a volume went down while the store was open. */
+    public boolean hadPowerCut() {
+        return parts.opened.hadPowerCut();
     }
 
     /** Whether the store was not closed cleanly before this start. */

@@ -17,6 +17,7 @@ import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreFolders;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.flush.FlushPolicy;
 import io.apogeemq.store.loss.Losses;
 import io.apogeemq.store.query.AppendedRecords;
 import io.apogeemq.store.query.MessageQuery;
@@ -141,7 +142,7 @@ final class StoreParts {
                 config.preallocateBytes(),
                 config.maxMessageBytes(),
                 config.appendPropertyCrc(),
-                config.flush().isSync(),
+                config.flush().isAwaited(),
                 config.delayLevels(),
                 config.index());
     }
@@ -168,6 +169,7 @@ final class StoreParts {
         this.lock = lock;
         this.opened = opened;
         this.newestAtOpen = opened.timeSteps().newestMillis();
+        var policy = new FlushPolicy(config.flush().mode(), opened.abortMarker());
         this.commitLog =
                 new CommitLog(
                         new CommitLogConfig(
@@ -177,7 +179,7 @@ final class StoreParts {
                                 config.maxMessageBytes(),
                                 config.maxMessageBytes() + StoreConfig.MAX_RECORD_OVERHEAD_BYTES,
                                 preallocateBytes(config, files),
-                                config.flush().isSync(),
+                                policy::flushesFirst,
                                 config.appendPropertyCrc()),
                         opened.segments(),
                         new LogStart(files, layout.logStartFile(), opened.segments().minOffset()),
@@ -189,7 +191,15 @@ final class StoreParts {
                         loops);
         this.pipeline =
                 new LogPipeline(
-                        config, opened, commitLog, gate, listener, this::grown, clock, loops);
+                        config,
+                        policy,
+                        opened,
+                        commitLog,
+                        gate,
+                        listener,
+                        this::grown,
+                        clock,
+                        loops);
         this.registryWriter =
                 new RegistryWriter(
                         opened.registry(),

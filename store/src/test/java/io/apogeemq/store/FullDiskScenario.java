@@ -174,7 +174,7 @@ final class FullDiskScenario {
             String body = queueId + "-" + i + "-" + PADDING;
             AppendOutcome outcome = store.append(message("t", queueId, body));
             if (outcome instanceof AppendOutcome.Appended at) {
-                if (config.flush().isSync()) {
+                if (config.flush().isAwaited()) {
                     store.flushed().reach(at.endOffset()).orTimeout(30, TimeUnit.SECONDS).join();
                 }
                 mine.add(new Acknowledged(at.queueOffset(), body));

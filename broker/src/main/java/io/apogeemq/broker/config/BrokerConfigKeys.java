@@ -323,16 +323,18 @@ public final class BrokerConfigKeys {
                     .means("threads for connections; 0: one fewer than the cores, from 1 to 8")
                     .build();
     public static final ConfigKey FLUSH_DISK_TYPE =
-            ConfigKey.oneOf("flushDiskType", FlushMode.class)
-                    .means("SYNC_FLUSH: a message is acknowledged after it is flushed to disk")
+            ConfigKey.oneOf("flushDiskType", List.of(FlushMode.ASYNC_FLUSH, FlushMode.SYNC_FLUSH))
+                    .defaultsTo("")
+                    .defaultShownAs("not set")
+                    .means(
+                            "who flushes a message before it is acknowledged. Not set: the master. SYNC_FLUSH: its slaves too. ASYNC_FLUSH: nobody")
                     .build();
     public static final ConfigKey FLUSH_INTERVAL_COMMIT_LOG =
             ConfigKey.duration("flushIntervalCommitLog", TimeUnit.MILLISECONDS)
                     .defaultsTo(500)
                     .range(1, Long.MAX_VALUE)
                     .means(
-                            "ASYNC_FLUSH: how often the log is flushed; a power cut can lose this"
-                                    + " much")
+                            "how often the log is flushed if no answer waits for that; under ASYNC_FLUSH a power cut can lose this much")
                     .build();
     public static final ConfigKey ENABLED_APPEND_PROP_CRC =
             ConfigKey.bool("enabledAppendPropCRC")
@@ -344,7 +346,8 @@ public final class BrokerConfigKeys {
                     .defaultsTo(5_000)
                     .range(1, Long.MAX_VALUE)
                     .reloadable()
-                    .means("SYNC_FLUSH: how long a producer waits for the flush")
+                    .means(
+                            "how long a producer waits for the flush of a master that waits for no slave")
                     .build();
 
     public static final ConfigKey CONFIG_BLACK_LIST =

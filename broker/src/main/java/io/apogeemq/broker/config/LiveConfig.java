@@ -223,7 +223,10 @@ public final class LiveConfig {
     public void unset(ConfigKey key, ConfigValues fallback) {
         lockChanges();
         try {
-            update(Map.of(key.name(), fallback.text(key)));
+            if (key.problemWith(fallback.text(key))
+                    .isEmpty()) { // no value stands for some defaults
+                update(Map.of(key.name(), fallback.text(key)));
+            }
             updates.remove(key);
             if (isLive(key)) {
                 publish(values.with(key, fallback)); // it may no longer count as set

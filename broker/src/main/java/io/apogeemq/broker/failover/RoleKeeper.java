@@ -20,6 +20,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import io.apogeemq.remoting.protocol.controller.FlushTimes;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.Undecided;
@@ -113,6 +114,9 @@ public final class RoleKeeper implements AutoCloseable {
         /** For how long a write that a send waits for has made no progress. */
         Duration writeStall();
 
+        /** How fast its disk is; unknown if its sends would not wait for that. */
+        FlushTimes flushTimes();
+
         /** Whether it has the disk space to lead. */
         DiskRoom room();
 
@@ -147,6 +151,7 @@ public final class RoleKeeper implements AutoCloseable {
     private final boolean isOnNode;
     private final Testimony testimony;
     private final AtomicInteger disputedEpoch = new AtomicInteger(); // until the next heartbeat
+    private final ForgottenDecisions forgotten;
     private final HandOver handOver;
     private final LeadReturn leadReturn;
     private final Resignation resignation;
@@ -194,6 +199,7 @@ public final class RoleKeeper implements AutoCloseable {
         this.masterSeenNanos = clock.nanoTime();
         this.problem =
                 new LastingProblem(log, "no decision from the controller, trying again", clock);
+        this.forgotten = new ForgottenDecisions(clock);
         this.handOver = new HandOver(clock);
         this.leadReturn = new LeadReturn(clock, config.clients());
         this.resignation = new Resignation(broker, clock);
@@ -234,6 +240,11 @@ public final class RoleKeeper implements AutoCloseable {
     public boolean dispute(Master lacking) {
         disputedEpoch.set(lacking.epoch());
         return areDisputesHeard;
+    }
+
+    /** See {@link ForgottenDecisions}. Any thread. */
+    public boolean doubts(Master elected) {
+        return areDisputesHeard && broker.minCopies() > 1 && forgotten.haveElected(elected);
     }
 
     /** The current master; empty if there is none, or if it is this broker. */
@@ -443,6 +454,7 @@ public final class RoleKeeper implements AutoCloseable {
         ControllerAnswer now = answered.isPresent() ? answered.get() : elect();
         areDisputesHeard = now.header().hearsDisputes();
         requireOurs(now);
+        forgotten.note(now);
         if (now.header().members() > 0) { // before the lease, with which it could confirm alone
             members = now.header().members();
         }
@@ -496,6 +508,7 @@ public final class RoleKeeper implements AutoCloseable {
                 slaves.map(Slaves::slow).orElse(Set.of()),
                 slaves.map(Slaves::suspected).orElse(Set.of()),
                 broker.writeStall().toMillis(),
+                broker.flushTimes(),
                 isOnNode || broker.minCopies() > 1 ? broker.minCopies() : 0,
                 disputedEpoch.getAndSet(0));
     }
@@ -553,11 +566,11 @@ public final class RoleKeeper implements AutoCloseable {
         handOver.onElected(before instanceof Assignment.None);
         stop.staysInRoutesFor(Duration.ZERO); // without a successor, a stop waits for nobody
         negotiation.inherit();
-        // An election that this log has missed may not have been clean. The winner of an
-        // unclean one may have crashed before it noted where its queues end.
+        // The winner of an unclean election may have crashed before it noted where its queues end.
+        // If the logs have chosen it, it is still alone in the in-sync set.
         boolean isClean =
                 elected.reason().isClean()
-                        && broker.epoch() == epoch - 1
+                        && (broker.epoch() == epoch - 1 || !now.slaves().isEmpty())
                         && broker.epochOfLastRecord() >= elected.forcedEpoch();
         broker.lead(
                 new Leadership(

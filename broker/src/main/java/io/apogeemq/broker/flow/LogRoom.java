@@ -21,7 +21,7 @@ import java.util.function.IntSupplier;
  * written, not confirmed         the ConfirmWindow            all topics wait behind it
  * </pre>
  *
- * The second exists only under SYNC_FLUSH and on a synchronous master. Beyond each limit lies a
+ * The second exists only where answers wait for a flush or for slaves. Beyond each limit lies a
  * reserve for quiet topics.
  *
  * <p>Threads: safe for any thread. The scheduler polls the backlog, only during a shortage.

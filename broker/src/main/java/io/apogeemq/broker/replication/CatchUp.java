@@ -53,9 +53,10 @@ public final class CatchUp {
      * Fetches what the slaves have more than this broker. The store must not accept messages yet.
      *
      * @param patience how long to wait for slaves: after a power cut they may start later
+     * @return whether the slaves have answered
      * @throws MqException if this broker must not be the master
      */
-    public void run(GroupMembers members, Duration patience) {
+    public boolean run(GroupMembers members, Duration patience) {
         GroupMembers.Known known = ask(members);
         known.master().ifPresent(this::requireStopped);
         Clock clock = machine.clock();
@@ -84,6 +85,7 @@ public final class CatchUp {
                     "the end of the log was lost, and is fetched from a slave bytes={}",
                     store.offsets().max() - before);
         }
+        return problem.isEmpty();
     }
 
     /** A standby leads its own site and would count a follower among its slaves, so its log is read as in a repair. */

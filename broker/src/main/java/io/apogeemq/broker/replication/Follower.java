@@ -96,6 +96,11 @@ public final class Follower implements AutoCloseable {
         default boolean dispute(Master lacking) {
             return false;
         }
+
+        /** Whether this master may lack confirmed messages, and the logs have yet to decide. */
+        default boolean doubts(Master elected) {
+            return false;
+        }
     }
 
     public Follower(
@@ -250,6 +255,7 @@ public final class Follower implements AutoCloseable {
             shared.set();
             masterEndAtStart = follow.logEnd();
             link.recentCut().ifPresent(onReusedOffsets);
+            store.flushAs(site.isStandby()); // a standby is the master of its site
             stream = link.connect(follow);
             connectedNanos = clock.nanoTime();
             state = new State("following", Optional.of(from));
@@ -280,6 +286,15 @@ public final class Follower implements AutoCloseable {
         Truncation.Verdict verdict =
                 new Truncation(from, end, confirmedEnd, consent).decide(changes::canKeep);
         if (verdict == Truncation.Verdict.ALLOWED) {
+            // A slave learns late what was confirmed.
+            if (consent == Truncation.Consent.NONE
+                    && master.doubts(next)
+                    && link.couldGiveWay(from)) {
+                dispute(next, from);
+                throw new IOException(
+                        "master '%s' was not in sync, and this log is longer, so the logs are compared"
+                                .formatted(next.address()));
+            }
             return;
         }
         if (verdict == Truncation.Verdict.NO_ROOM_FOR_COPY) {

@@ -122,6 +122,11 @@ public final class FollowerFeature {
             public boolean dispute(Master lacking) {
                 return election.onDispute().test(lacking);
             }
+
+            @Override
+            public boolean doubts(Master elected) {
+                return election.doubts().test(elected);
+            }
         };
     }
 

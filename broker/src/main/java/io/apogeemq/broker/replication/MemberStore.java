@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * members of the group.
  *
  * <p>A store is <em>incomplete</em> while it may lack messages or tables that the others count on:
- * when it is new, after a power cut under ASYNC_FLUSH, and after a truncation. A file says so, also
+ * when it is new, after a power cut unless it flushed first, and after a truncation. A file says so, also
  * over further restarts, until it has caught up. It is also <em>outdated</em> if the controller has
  * known a newer store under its id.
  *
@@ -215,7 +216,11 @@ public final class MemberStore implements AutoCloseable {
             new FetchedLog(store, config.configDir()).begin();
             store.follow();
             store.start();
-            fetch(ends, it -> it.run(members, patience));
+            var areSlavesHeard = new AtomicBoolean();
+            fetch(ends, it -> areSlavesHeard.set(it.run(members, patience)));
+            if (hadPowerCut && !areSlavesHeard.get()) {
+                markIncomplete(); // a slave without its master shows also what that had not flushed
+            }
             fetch(ends, it -> otherMembers.runningStandby(client).ifPresent(it::fetchFromStandby));
         }
     }
@@ -248,7 +253,8 @@ public final class MemberStore implements AutoCloseable {
 
     /** Consumers may have read what recovery has just removed, and the next start would see no trace of that. */
     private void markDamagedEnd() {
-        if (endsInDamage() || store.damage().hasTornEnd()) {
+        boolean isUnconfirmed = store.hadPowerCut() && !store.mayHaveLostMessages();
+        if (endsInDamage() || (store.damage().hasTornEnd() && !isUnconfirmed)) {
             new RecentCut(store).mark(store.offsets().max());
         }
     }
@@ -298,14 +304,14 @@ public final class MemberStore implements AutoCloseable {
         repairer.restoreFiles();
         boolean hadPowerCut = closed.hadPowerCut();
         boolean hasHole = closed.hasHole();
-        boolean isSyncFlush = config.store().flush().isSync();
-        if ((hadPowerCut || hasHole) && !isSyncFlush) {
+        boolean flushedFirst = closed.flushedFirst();
+        if ((hadPowerCut || hasHole) && !flushedFirst) {
             markIncomplete();
         }
         OptionalLong endOfCopies = OptionalLong.empty();
         if (hasHole) {
             // This may be damage too, and a power cut may have set the confirmed offset back.
-            boolean isCutAnyway = hadPowerCut && !isSyncFlush && !isSyncMaster;
+            boolean isCutAnyway = hadPowerCut && !flushedFirst && !isSyncMaster;
             endOfCopies =
                     repairer.repairClosed(
                             isSyncMaster ? closed.flushedOffset() : closed.wholeBelow(),
@@ -316,19 +322,19 @@ public final class MemberStore implements AutoCloseable {
             markIncomplete();
         }
         // A hole that no power cut explains is damage, and only this log may have the rest.
-        if (hadPowerCut && (!hasHole || (isSyncMaster ? endOfCopies.isPresent() : !isSyncFlush))) {
+        if (hadPowerCut && (!hasHole || (isSyncMaster ? endOfCopies.isPresent() : !flushedFirst))) {
             long fillable = isSyncMaster ? endOfCopies.orElse(0) : 0;
             long whole =
                     hasHole
                             ? closed.wholeFrom(Math.max(fillable, closed.behindChangedBytes()))
                             : closed.wholeBelow();
-            if (hasHole && !mayCutAtHole(whole)) {
+            if (hasHole && !mayCutAtHole(whole, flushedFirst)) {
                 whole = closed.wholeFrom(confirmedAtStart);
             }
-            if (hasHole && !isSyncFlush) {
+            if (hasHole && !flushedFirst) {
                 new LossesAtStart(files, layout, machine.clock()).beforeCutAt(whole);
             }
-            closed.truncate(whole);
+            closed.truncate(whole, flushedFirst);
         }
         open();
         // A damaged end looks like a torn one, but what was confirmed can't have been torn.
@@ -337,12 +343,10 @@ public final class MemberStore implements AutoCloseable {
         }
     }
 
-    /** Whoever sets ASYNC_FLUSH accepts that a power cut takes the end of the log. */
-    private boolean mayCutAtHole(long hole) throws IOException {
+    /** A power cut is expected to take the end of a log that is flushed in the background. */
+    private boolean mayCutAtHole(long hole, boolean flushedFirst) throws IOException {
         Truncation.Consent consent =
-                config.store().flush().isSync()
-                        ? Truncation.Consent.NONE
-                        : Truncation.Consent.GIVEN;
+                flushedFirst ? Truncation.Consent.NONE : Truncation.Consent.GIVEN;
         var truncation =
                 new Truncation(hole, Math.max(hole, confirmedAtStart), confirmedAtStart, consent);
         return truncation.decide(closed::canKeep) == Truncation.Verdict.ALLOWED;

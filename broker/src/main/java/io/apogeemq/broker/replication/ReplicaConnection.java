@@ -6,6 +6,7 @@ import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.replica.ConfirmedFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -170,10 +171,22 @@ final class ReplicaConnection implements AutoCloseable {
             }
             replica.reported(end);
             if (replica.isInSync() && replicas.areAwaited()) {
-                store.replicaLog().knownConfirmed().advance(Math.min(end, confirmed()));
+                noteConfirmed(end);
             }
         }
         received.compact();
+    }
+
+    /** If the slave was faster than this disk, no further report may come. */
+    private void noteConfirmed(long reported) {
+        ConfirmedFile file = store.replicaLog().knownConfirmed();
+        if (store.persistedOffset() < reported) {
+            store.confirmed()
+                    .reach(reported)
+                    .thenRun(() -> file.advance(Math.min(reported, confirmed())));
+        } else {
+            file.advance(Math.min(reported, confirmed()));
+        }
     }
 
     /**

@@ -157,7 +157,7 @@ class LiveConfigTest {
 
         assertEquals(List.of("takes effect after a restart: [flushDiskType]"), warnings);
         assertEquals(4, live.brokerPermission());
-        assertEquals("ASYNC_FLUSH", live.values().text(BrokerConfigKeys.FLUSH_DISK_TYPE));
+        assertEquals("", live.values().text(BrokerConfigKeys.FLUSH_DISK_TYPE));
         assertEquals("SYNC_FLUSH", started().values().text(BrokerConfigKeys.FLUSH_DISK_TYPE));
     }
 

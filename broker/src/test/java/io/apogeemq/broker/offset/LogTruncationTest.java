@@ -44,6 +44,7 @@ class LogTruncationTest {
     private static final int REACHED = 9; // by a consumer, before the cut
     private static final int END = 15;
     private static final String LIGHT = "%LMQ%a";
+    private static final String ASYNC = "flushDiskType=ASYNC_FLUSH";
 
     @TempDir Path before;
     @TempDir Path after;
@@ -64,7 +65,7 @@ class LogTruncationTest {
      * A broker that restarts with the first messages only, and stores new ones at the lost offsets.
      */
     private BrokerFixture comeBack(StoreFiles files) throws IOException {
-        try (BrokerFixture broker = BrokerFixture.toBeCopied(StoreFiles.onDisk(), before)) {
+        try (BrokerFixture broker = BrokerFixture.toBeCopied(StoreFiles.onDisk(), before, ASYNC)) {
             broker.createTopic("T", 1, 6);
             for (int i = 0; i < LEFT; i++) {
                 broker.send("T", 0, "INNER_MULTI_DISPATCH\1" + LIGHT);
@@ -72,7 +73,7 @@ class LogTruncationTest {
             broker.awaitVisible("T", 0, LEFT);
             copyAll(before, after);
         }
-        BrokerFixture broker = BrokerFixture.toBeCopied(files, after);
+        BrokerFixture broker = BrokerFixture.toBeCopied(files, after, ASYNC);
         for (int i = LEFT; i < END; i++) {
             broker.send("T", 0, "INNER_MULTI_DISPATCH\1" + LIGHT);
         }
@@ -131,7 +132,7 @@ class LogTruncationTest {
             broker.awaitVisible("T", 0, 1);
         }
         writeGarbage(before, -20);
-        try (BrokerFixture broker = BrokerFixture.toBeCopied(StoreFiles.onDisk(), before)) {
+        try (BrokerFixture broker = BrokerFixture.toBeCopied(StoreFiles.onDisk(), before, ASYNC)) {
             sendToLater(broker, 20);
             copyAll(before, after);
         }

@@ -3,7 +3,6 @@ package io.apogeemq.common.config;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,7 +47,7 @@ public final class ConfigKey {
         this.isReloadable = from.isReloadable;
         this.isSecret = from.isSecret;
         this.isLenient = from.isLenient;
-        if (hasEffect && !(defaultText.isEmpty() && mayBeEmpty())) {
+        if (hasEffect && !defaultText.isEmpty()) {
             problemWith(defaultText)
                     .ifPresent(
                             problem -> {
@@ -93,8 +92,13 @@ public final class ConfigKey {
 
     /** An enum constant, case-insensitive; the default is the first. */
     public static <E extends Enum<E>> Builder oneOf(String name, Class<E> type) {
+        return oneOf(name, List.of(type.getEnumConstants()));
+    }
+
+    /** The same for some of the constants. The default may be empty, which no setting can say. */
+    public static Builder oneOf(String name, List<? extends Enum<?>> constants) {
         Builder builder = new Builder(name, ConfigType.ENUM);
-        builder.choices = Arrays.stream(type.getEnumConstants()).map(Enum::name).toList();
+        builder.choices = constants.stream().map(Enum::name).toList();
         return builder.defaultsTo(builder.choices.get(0));
     }
 
@@ -243,10 +247,6 @@ public final class ConfigKey {
         }
         long plain = plainUnit.convert(value.get());
         return plain >= min && plain <= max;
-    }
-
-    private boolean mayBeEmpty() {
-        return type == ConfigType.STRING || type == ConfigType.PATH || type == ConfigType.ADDRESSES;
     }
 
     private String expected() {

@@ -199,8 +199,11 @@ public final class BrokerMain implements ServerProgram {
         return lines;
     }
 
-    /** A printout may become a config file, so a default that follows the size of the set is a comment. */
+    /** A printout may become a config file, so a default that no value stands for is a comment. */
     private static String line(ConfigSetting setting, ConfigValues given) {
+        if (setting.key().equals(BrokerConfigKeys.FLUSH_DISK_TYPE) && setting.isDefault()) {
+            return "# flushDiskType is not set, so a master flushes before it answers";
+        }
         return setting.key().equals(ReplicationKeys.MIN_IN_SYNC_REPLICAS)
                         && setting.isDefault()
                         && given.bool(ReplicationKeys.ENABLE_CONTROLLER_MODE)

@@ -111,7 +111,7 @@ class BrokerMainTest {
         assertEquals(0, run(Map.of("NAMESRV_ADDR", "ns:9876"), "-m"));
 
         assertTrue(printed().contains("namesrvAddr=ns:9876\n"), printed());
-        assertTrue(printed().contains("flushDiskType=ASYNC_FLUSH\n"));
+        assertTrue(printed().contains("# flushDiskType is not set"));
         assertTrue(!printed().contains("shortPollingTimeMills"));
     }
 

@@ -107,7 +107,7 @@ class OperatorFilesTest {
         "traceOn=False, traceOn=false",
         "flushDiskType=sync_flush, flushDiskType=SYNC_FLUSH",
         "messageDelayLevel 1s 2s, messageDelayLevel=1s 2s",
-        "//flushDiskType=SYNC_FLUSH, flushDiskType=ASYNC_FLUSH"
+        "//traceOn=false, traceOn=true"
     })
     void readsWhatWasMeant(String line, String expected) throws IOException {
         assertPrinted(expected, print(Server.BROKER, "# a comment\n" + line));

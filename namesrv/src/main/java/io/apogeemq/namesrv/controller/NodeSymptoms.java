@@ -5,6 +5,7 @@ import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.FlushTimes;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SickNode.Symptom;
 import java.time.Duration;
@@ -26,6 +27,8 @@ import java.util.function.Predicate;
  */
 final class NodeSymptoms {
     private static final Duration HUNG_AFTER = Duration.ofSeconds(3);
+    private static final long SLOW_FLUSH_MILLIS = 50;
+    private static final int FAR_FASTER = 8;
 
     private final String name;
     private final List<List<NodeSymptoms>> peersBySet = new ArrayList<>();
@@ -39,6 +42,7 @@ final class NodeSymptoms {
     private boolean isHeard;
     private boolean hangs;
     private long stallMillis;
+    private final List<FlushTimes> flushes = new ArrayList<>(); // of the brokers that know theirs
 
     private NodeSymptoms(String name) {
         this.name = name;
@@ -88,6 +92,9 @@ final class NodeSymptoms {
             isHeard = true;
             leads |= id == group.master();
             stallMillis = Math.max(stallMillis, own.stallMillis());
+            if (own.flushes().lastMillis() > 0) {
+                flushes.add(own.flushes());
+            }
             hangs |=
                     own.stallMillis()
                             >= Math.max(
@@ -127,14 +134,25 @@ final class NodeSymptoms {
     }
 
     /** Whether that holds for half of its peers in one set. While a copy moves, one of three may be in its own zone. */
-    boolean hasPeersThat(Predicate<String> holds) {
+    boolean hasPeersThat(Predicate<NodeSymptoms> holds) {
         for (List<NodeSymptoms> peers : peersBySet) {
-            long count = peers.stream().map(NodeSymptoms::name).filter(holds).count();
+            long count = peers.stream().filter(holds).count();
             if (count > 0 && 2 * count >= peers.size()) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether all its recent flushes were slow, and the last ones of its peers were far faster. */
+    boolean flushesSlowly() {
+        long millis = flushes.stream().mapToLong(FlushTimes::fastestMillis).min().orElse(0);
+        return millis >= SLOW_FLUSH_MILLIS
+                && hasPeersThat(it -> it.flushesWithin(millis / FAR_FASTER));
+    }
+
+    private boolean flushesWithin(long millis) {
+        return !flushes.isEmpty() && flushes.stream().allMatch(it -> it.lastMillis() <= millis);
     }
 
     boolean isSilent() {
@@ -177,10 +195,11 @@ final class NodeSymptoms {
 
     /** What tools learn; empty if the node is well. */
     Optional<SickNode> report(boolean isSick) {
-        if (!isNode || (!hangs && droppedBy.isEmpty())) {
+        if (!isNode || (!hangs && !isSick && droppedBy.isEmpty())) {
             return Optional.empty();
         }
-        Symptom late = isHeard ? Symptom.SLOW : Symptom.SILENT;
+        Symptom slow = droppedBy.isEmpty() ? Symptom.SLOW_DISK : Symptom.SLOW;
+        Symptom late = isHeard ? slow : Symptom.SILENT;
         List<String> seenBy = droppedBy.stream().map(NodeSymptoms::name).sorted().toList();
         return Optional.of(
                 new SickNode(name, hangs ? Symptom.HUNG : late, seenBy, hangs || isSick));

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which nodes must give up their lead: one that the others have dropped as slow, and one whose writes hang while
- * those of its peers don't. Only the leader decides, and the next one finds the same from its own heartbeats.
+ * Decides which nodes must give up their lead: one that the others have dropped as slow, and one whose writes hang or whose flushes are slow
+ * while those of its peers are not. Only the leader decides, and the next one finds the same from its own heartbeats.
  *
  * <p>Threads: {@code controller} updates; any reads.
  */
@@ -39,8 +39,8 @@ final class SickNodes {
     /** A slow master has so long to finish its sends and yield. A hung one can't. */
     private static final Duration YIELD_TIME = Duration.ofSeconds(3);
 
-    /** The other end of a bad link has dropped its slave by then too. */
-    private static final Duration LINK_TIME = Duration.ofSeconds(3);
+    /** The other end of a bad link has dropped its slave by then too, and peers have noticed that their disks are as slow. */
+    private static final Duration DOUBT_TIME = Duration.ofSeconds(3);
 
     /**
      * The members of one replica set that are on sick nodes.
@@ -63,7 +63,7 @@ final class SickNodes {
     private final Heartbeats heartbeats;
     private final Clock clock;
     private final Map<String, Deadline> stalled = new HashMap<>(); // confined to controller
-    private final Map<String, Deadline> oneSided = new HashMap<>(); // the same
+    private final Map<String, Deadline> suspected = new HashMap<>(); // the same
     private final Map<String, Return> returned = new HashMap<>(); // the same
 
     /** The silent nodes, and whether each was well before. Confined to controller. */
@@ -117,25 +117,26 @@ final class SickNodes {
     }
 
     private Optional<Verdict> judge(NodeSymptoms node) {
-        Deadline forLink =
-                oneSided.computeIfAbsent(node.name(), any -> Deadline.after(LINK_TIME, clock));
-        if (!node.isDroppedOneSidedly()) {
-            oneSided.remove(node.name());
+        boolean isSuspected = node.isDroppedOneSidedly() || node.flushesSlowly();
+        Deadline doubt =
+                suspected.computeIfAbsent(node.name(), any -> Deadline.after(DOUBT_TIME, clock));
+        if (!isSuspected) {
+            suspected.remove(node.name());
         }
-        if (node.hangs() && !node.hasPeersThat(stalled::containsKey)) {
+        if (node.hangs() && !node.hasPeersThat(it -> stalled.containsKey(it.name()))) {
             return Optional.of(new Verdict(true, Deadline.after(Duration.ZERO, clock)));
         }
-        if (node.witnesses() > 0 && sick.containsKey(node.name())) {
+        if ((node.witnesses() > 0 || node.flushesSlowly()) && sick.containsKey(node.name())) {
             return Optional.of(sick.get(node.name())); // the hand-over changes who can judge it
         }
-        return node.isSlowForTwo() || (node.isDroppedOneSidedly() && forLink.hasPassed())
+        return node.isSlowForTwo() || (isSuspected && doubt.hasPassed())
                 ? Optional.of(new Verdict(false, Deadline.after(YIELD_TIME, clock)))
                 : Optional.empty();
     }
 
     /** This controller does not lead. */
     void forget() {
-        oneSided.clear();
+        suspected.clear();
         silent.clear();
         sick = Map.of();
         reports = List.of();

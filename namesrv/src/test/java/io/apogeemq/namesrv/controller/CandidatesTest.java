@@ -17,6 +17,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import io.apogeemq.remoting.protocol.controller.FlushTimes;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -73,6 +74,7 @@ class CandidatesTest {
                         Set.of(),
                         Set.of(),
                         0,
+                        FlushTimes.UNKNOWN,
                         0,
                         0),
                 new FakeConnection());

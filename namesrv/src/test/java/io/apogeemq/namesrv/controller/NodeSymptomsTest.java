@@ -11,6 +11,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.FlushTimes;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SickNode.Symptom;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
@@ -205,6 +206,7 @@ class NodeSymptomsTest {
                         Set.of(slow),
                         suspected,
                         stallMillis,
+                        FlushTimes.UNKNOWN,
                         2,
                         0),
                 new FakeConnection());

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.FlushTimes;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.util.Set;
 
@@ -28,6 +29,7 @@ final class PlainHeartbeat {
                 Set.of(),
                 Set.of(),
                 0,
+                FlushTimes.UNKNOWN,
                 0,
                 0);
     }

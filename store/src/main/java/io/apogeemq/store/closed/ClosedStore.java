@@ -47,6 +47,12 @@ public final class ClosedStore {
         return hasCrashed() && !PageCacheId.of(files, layout).isSameAs(cache);
     }
 
+    /** Whether the last run confirmed only what was on disk. RocketMQ may have left our marker as it was. */
+    public boolean flushedFirst() throws IOException {
+        return new AbortMarker(files, layout.abortFile()).flushedFirst()
+                && (hasCrashed() || !files.exists(layout.abortFile()));
+    }
+
     /** Whether this store was not closed, or is being opened. False for RocketMQ's stores. */
     public boolean hasCrashed() throws IOException {
         return files.exists(layout.abortFile())
@@ -75,7 +81,7 @@ public final class ClosedStore {
         RecordScanner scanner = new RecordScanner(found::checksumsFrom);
         var log = new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));
         long behind =
-                config.flush().isSync()
+                flushedFirst()
                         ? log.flushedInTime(found.flushedOffset(), scanner)
                         : found.flushedOffset();
         try (LogWalk walk = new LogWalk(files, log.log(), LogWalk.Range.behind(behind), scanner)) {
@@ -135,6 +141,11 @@ public final class ClosedStore {
      * records stays in {@link StoreLayout#truncatedDir}.
      */
     public void truncate(long logEnd) throws IOException {
+        truncate(logEnd, false);
+    }
+
+    /** @param flushedFirst {@link #flushedFirst}, for a recovery. Any other truncation may take confirmed records */
+    public void truncate(long logEnd, boolean flushedFirst) throws IOException {
         Closeable lock = lock();
         try {
             List<LogFile> log = LogFile.of(files, layout.commitLogDir());
@@ -150,7 +161,7 @@ public final class ClosedStore {
                                 + "'");
             }
             new TruncatedLog(files, layout).keep(log, logEnd);
-            distrust(logEnd);
+            distrust(logEnd, flushedFirst);
             cut(log, logEnd);
         } finally {
             lock.close();
@@ -172,7 +183,7 @@ public final class ClosedStore {
         List<LogFile> log = LogFile.of(files, layout.commitLogDir());
         QueueRegistry.Content undone = known.withoutDeletionsBehind(logEnd);
         if (!log.isEmpty() && !undone.equals(known)) {
-            new AbortMarker(files, layout.abortFile()).putAsAfterPowerCut();
+            new AbortMarker(files, layout.abortFile()).putAsAfterPowerCut(false);
             StoreCheckpoint.read(files, layout.checkpointFile())
                     .distrustQueues(log.get(0).firstOffset());
             registry.write(undone);
@@ -195,8 +206,9 @@ public final class ClosedStore {
     }
 
     /** Before the log is cut, or the old offsets would vouch for the records that come next. */
-    private void distrust(long logEnd) throws IOException {
-        new AbortMarker(files, layout.abortFile()).putForTruncation(PageCacheId.of(files, layout));
+    private void distrust(long logEnd, boolean flushedFirst) throws IOException {
+        new AbortMarker(files, layout.abortFile())
+                .putForTruncation(PageCacheId.of(files, layout), flushedFirst);
         StoreCheckpoint checkpoint = StoreCheckpoint.read(files, layout.checkpointFile());
         StoreCheckpoint.Found found = checkpoint.found();
         if (found.flushedOffset() > logEnd) {

@@ -2,6 +2,7 @@ package io.apogeemq.store.commitlog;
 
 import io.apogeemq.store.file.StoreFiles;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /**
  * Settings of the CommitLog.
@@ -20,5 +21,5 @@ public record CommitLogConfig(
         int maxMessageBytes,
         int maxBatchBytes,
         int preallocateBytes,
-        boolean forcesBlocks,
+        BooleanSupplier forcesBlocks,
         boolean appendPropertyCrc) {}

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +71,7 @@ public final class FilePreallocator implements AutoCloseable {
     private final Path directory;
     private final int fileBytes;
     private final int windowBytes;
-    private final boolean forcesBlocks;
-    private final int stepBytes;
+    private final BooleanSupplier forcesBlocks;
     private final Progress progress;
     private final Clock clock;
     private final Loop thread;
@@ -91,7 +91,7 @@ public final class FilePreallocator implements AutoCloseable {
             Path directory,
             int fileBytes,
             int windowBytes,
-            boolean forcesBlocks,
+            BooleanSupplier forcesBlocks,
             Progress progress,
             Clock clock,
             Loops loops) {
@@ -100,7 +100,6 @@ public final class FilePreallocator implements AutoCloseable {
         this.fileBytes = fileBytes;
         this.windowBytes = Math.min(windowBytes, fileBytes);
         this.forcesBlocks = forcesBlocks;
-        this.stepBytes = forcesBlocks ? FORCED_STEP_BYTES : STEP_BYTES;
         this.progress = progress;
         this.clock = clock;
         this.thread =
@@ -172,7 +171,7 @@ public final class FilePreallocator implements AutoCloseable {
         if (pauseLeft > 0) {
             return pauseLeft;
         }
-        boolean isOutrun = isPausing && progress.appendedOffset() - pausedAtOffset > stepBytes;
+        boolean isOutrun = isPausing && progress.appendedOffset() - pausedAtOffset > stepBytes();
         isPausing = false;
         if (!progress.mayGrow()) {
             return RETRY_NANOS;
@@ -200,6 +199,10 @@ public final class FilePreallocator implements AutoCloseable {
             }
             return RETRY_NANOS;
         }
+    }
+
+    private int stepBytes() {
+        return forcesBlocks.getAsBoolean() ? FORCED_STEP_BYTES : STEP_BYTES;
     }
 
     private long standAside() throws IOException {
@@ -241,9 +244,9 @@ public final class FilePreallocator implements AutoCloseable {
     /** Returns how long to wait. */
     private long prepare(MappedFile file, int target) throws IOException {
         long startNanos = clock.nanoTime();
-        int upTo = (int) Math.min(target, (long) file.allocatedEnd() + stepBytes);
+        int upTo = (int) Math.min(target, (long) file.allocatedEnd() + stepBytes());
         grow(() -> file.allocate(upTo));
-        if (forcesBlocks) {
+        if (forcesBlocks.getAsBoolean()) {
             forceBlocks(file);
         }
         if (upTo == target) {
@@ -270,7 +273,7 @@ public final class FilePreallocator implements AutoCloseable {
 
     private long pause() {
         long nanos =
-                forcesBlocks
+                forcesBlocks.getAsBoolean()
                         ? Math.max(MIN_PAUSE_NANOS, PAUSE_PER_FORCED_STEP * fastestStepNanos)
                         : PAUSE_NANOS;
         nanos = Math.min(nanos, MAX_PAUSE_NANOS);

@@ -8,8 +8,7 @@ import java.time.Duration;
  * When the CommitLog is flushed.
  *
  * @param mode whether producers wait for the flush
- * @param interval ASYNC_FLUSH: maximum time between two flushes while messages arrive, which a
- *     power failure may lose
+ * @param interval maximum time between two flushes that nobody waits for
  */
 public record FlushConfig(FlushMode mode, Duration interval) {
 
@@ -18,7 +17,13 @@ public record FlushConfig(FlushMode mode, Duration interval) {
         /** They don't: messages are visible when written. */
         ASYNC_FLUSH,
         /** They do: messages are acknowledged and visible when flushed; one flush covers many. */
-        SYNC_FLUSH
+        SYNC_FLUSH,
+        /** ASYNC_FLUSH on a slave, and SYNC_FLUSH on a master. No setting has this name. */
+        MASTER_FLUSH;
+
+        public boolean flushesFirst(boolean isMaster) {
+            return this == SYNC_FLUSH || (this == MASTER_FLUSH && isMaster);
+        }
     }
 
     public FlushConfig {
@@ -39,7 +44,8 @@ public record FlushConfig(FlushMode mode, Duration interval) {
         return new FlushConfig(FlushMode.SYNC_FLUSH, Duration.ofMillis(500));
     }
 
-    public boolean isSync() {
-        return mode == FlushMode.SYNC_FLUSH;
+    /** Whether a master answers only after the flush. */
+    public boolean isAwaited() {
+        return mode.flushesFirst(true);
     }
 }

@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 /**
  * Flushes the log and advances the <em>flushed</em> watermark, which releases waiting producers.
  *
- * <p>SYNC_FLUSH: flushes continuously while there is unflushed data; appends continue meanwhile,
- * and the next flush covers them. ASYNC_FLUSH: flushes at intervals, and a large backlog in
+ * <p>If answers wait for it, it flushes continuously while there is unflushed data; appends continue meanwhile,
+ * and the next flush covers them. Otherwise it flushes at intervals, and a large backlog in
  * steps, so that sends which wait for the disk move on evenly.
  *
  * <p>Threads: runs on the thread {@code flush}; {@link #wake} comes from any.
@@ -34,7 +34,8 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
                     .toArray();
 
     private final CommitLog commitLog;
-    private final FlushConfig config;
+    private final FlushPolicy policy;
+    private final long intervalNanos;
     private final OffsetWatermark flushed;
     private final WriteGate gate;
     private final Listener listener;
@@ -61,22 +62,24 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
     public FlushThread(
             CommitLog commitLog,
             FlushConfig config,
+            FlushPolicy policy,
             OffsetWatermark flushed,
             WriteGate gate,
             Listener listener,
             Clock clock,
             Loops loops) {
         this.clock = clock;
-        this.nextLookNanos = clock.nanoTime() + config.interval().toNanos();
+        this.intervalNanos = config.interval().toNanos();
+        this.nextLookNanos = clock.nanoTime() + intervalNanos;
         this.commitLog = commitLog;
-        this.config = config;
+        this.policy = policy;
         this.flushed = flushed;
         this.gate = gate;
         this.listener = listener;
         this.thread =
                 loops.loop(
                         "flush",
-                        config.isSync() ? this::syncTurn : this::asyncTurn,
+                        () -> policy.flushesFirst() ? syncTurn() : asyncTurn(),
                         e -> fail(new IOException("the flush thread ended", e)));
     }
 
@@ -101,7 +104,7 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
 
     @Override
     public void hurry() {
-        if (config.isSync()) {
+        if (policy.flushesFirst()) {
             thread.wake();
         } else if (!isHurried) {
             isHurried = true;
@@ -119,9 +122,9 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
             return nextLookNanos - now;
         }
         isHurried = false;
-        nextLookNanos = now + config.interval().toNanos();
+        nextLookNanos = now + intervalNanos;
         forceUpTo(commitLog.writtenOffset());
-        return config.interval().toNanos();
+        return intervalNanos;
     }
 
     /** Returns whether it flushed anything. */
@@ -132,7 +135,7 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
         }
         long start = clock.nanoTime();
         try {
-            if (config.isSync()) {
+            if (policy.flushesFirst()) {
                 commitLog.force(from, written);
             } else {
                 forceInSteps(from, written);

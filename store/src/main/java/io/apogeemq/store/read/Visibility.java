@@ -2,12 +2,13 @@ package io.apogeemq.store.read;
 
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.flush.FlushPolicy;
 
 /**
  * How far the log is visible.
  *
  * <pre>
- * persisted   flushed under SYNC_FLUSH, else written
+ * persisted   flushed if the store flushes first, else written
  * confirmed   persisted here, and below the bound that replication sets
  * </pre>
  *
@@ -21,21 +22,21 @@ public final class Visibility {
 
     private final CommitLog commitLog;
     private final OffsetWatermark flushed;
-    private final boolean waitsForDisk;
+    private final FlushPolicy policy;
     private final OffsetWatermark confirmed;
     private volatile long bound = Long.MAX_VALUE;
     private volatile long assumedBelow; // 0: nothing is assumed
 
-    public Visibility(CommitLog commitLog, OffsetWatermark flushed, boolean waitsForDisk) {
+    public Visibility(CommitLog commitLog, OffsetWatermark flushed, FlushPolicy policy) {
         this.commitLog = commitLog;
         this.flushed = flushed;
-        this.waitsForDisk = waitsForDisk;
+        this.policy = policy;
         this.confirmed = new OffsetWatermark("confirmed", commitLog.writtenOffset());
     }
 
     /** Records that end at or below this physical offset are stable on this broker. */
     public long persistedOffset() {
-        return waitsForDisk ? flushed.value() : commitLog.writtenOffset();
+        return policy.flushesFirst() ? flushed.value() : commitLog.writtenOffset();
     }
 
     /** Records that end at or below this physical offset are stable. */

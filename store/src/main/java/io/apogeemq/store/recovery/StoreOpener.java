@@ -90,7 +90,7 @@ public final class StoreOpener {
             int preallocateBytes,
             int maxMessageBytes,
             boolean appendPropertyCrc,
-            boolean isSyncFlush,
+            boolean flushesFirst,
             List<Duration> delayLevels,
             IndexConfig index) {}
 
@@ -99,8 +99,9 @@ public final class StoreOpener {
      *
      * @param end where the log ends; everything before is dispatched
      * @param registered what the registry says that still holds
-     * @param mayHaveLostMessages whether the machine or a volume went down while the store was open, or the log ends before
+     * @param mayHaveLostMessages whether a power cut may have taken confirmed records, or the log ends before
      *     what was on disk
+     * @param hadPowerCut whether the machine or a volume went down while the store was open
      * @param hadCrashed whether the store was not closed cleanly
      */
     public record Opened(
@@ -121,6 +122,7 @@ public final class StoreOpener {
             LossesAtStart losses,
             long recordsScanned,
             boolean mayHaveLostMessages,
+            boolean hadPowerCut,
             boolean hadCrashed) {
 
         /** Derived stores other than the queues. */
@@ -155,7 +157,14 @@ public final class StoreOpener {
             DamageReport damage,
             Plan plan,
             LastStop lastStop,
-            boolean afterPowerCut) {
+            boolean afterPowerCut,
+            boolean flushedFirst) {
+
+        /** Call after the replay. A hole may be damage, which only looks like a lost write. */
+        boolean mayHaveLostMessages() {
+            return damage.lostBytes() > 0
+                    || (afterPowerCut && !(flushedFirst && damage.skippedRanges().isEmpty()));
+        }
 
         StoreCheckpoint.Found found() {
             return checkpoint.found();
@@ -267,7 +276,8 @@ public final class StoreOpener {
                 before.damage(),
                 losses,
                 log.records(),
-                before.afterPowerCut() || before.damage().lostBytes() > 0,
+                before.mayHaveLostMessages(),
+                before.afterPowerCut(),
                 before.lastStop().crashed());
     }
 
@@ -296,6 +306,7 @@ public final class StoreOpener {
                         damage);
         MappedFileQueue segments = logFiles.open();
         boolean crashed = abortMarker.isPresent();
+        boolean flushedFirst = abortMarker.flushedFirst() && (found.isOurs() || !crashed);
         // A crash may have interrupted the replacement of the file.
         reportLostFiles(found, written, !isRegistryIntact && !crashed, damage);
         String pageCacheId = crashed ? abortMarker.pageCacheId() : registered.pageCacheId();
@@ -321,13 +332,13 @@ public final class StoreOpener {
                         !sameCache && !(plan.isClean() && isAllOnDisk(found)),
                         found.indexTimestamp());
         if (wasOnlyTruncated) {
-            abortMarker.putAsAfterPowerCut(); // this start may cut the queue files
+            abortMarker.putAsAfterPowerCut(flushedFirst); // this start may cut the queue files
         } else if (!crashed) {
             // Files change from here on: an interrupted start counts as a crash.
             if (sameCache || !lastStop.mayHaveLost() || registered.queues().isEmpty()) {
-                abortMarker.put(cache);
+                abortMarker.put(cache, true);
             } else {
-                abortMarker.putAsAfterPowerCut(); // the queue files may still be torn
+                abortMarker.putAsAfterPowerCut(true); // the queue files may still be torn
             }
         }
         return new Before(
@@ -341,7 +352,8 @@ public final class StoreOpener {
                 damage,
                 plan,
                 lastStop,
-                crashed && !sameCache);
+                crashed && !sameCache,
+                flushedFirst);
     }
 
     /**
@@ -637,9 +649,9 @@ public final class StoreOpener {
         }
     }
 
-    /** Under SYNC_FLUSH, nobody was promised the records that a power cut has kept from the disk. */
+    /** If the store flushed first, nobody was promised the records that a power cut has kept from the disk. */
     private void excuseLostWrites(Before before, LossesAtStart losses) throws IOException {
-        if (!config.isSyncFlush()
+        if (!before.flushedFirst()
                 || !before.afterPowerCut()
                 || before.damage().skippedRanges().isEmpty()) {
             return;
@@ -713,7 +725,10 @@ public final class StoreOpener {
                             known.deletedTopics());
             before.registry().write(registered);
         }
-        before.abortMarker().put(PageCacheId.of(files, layout));
+        // After a loss the role notes the mode, when it has noted that consumers may be ahead.
+        boolean flushesFirst =
+                config.flushesFirst() && (before.flushedFirst() || !before.afterPowerCut());
+        before.abortMarker().put(PageCacheId.of(files, layout), flushesFirst);
         return registered;
     }
 }

@@ -70,7 +70,7 @@ final class CrashScenario {
         this.sabotage = sabotage;
         this.trace = trace;
         this.config = config(random);
-        this.consumersSeeOnlyStable = config.flush().isSync();
+        this.consumersSeeOnlyStable = config.flush().isAwaited();
         this.imagesPerCut = 3 + random.nextInt(8);
     }
 
@@ -86,7 +86,7 @@ final class CrashScenario {
     }
 
     static StoreConfig config(SplittableRandom random) {
-        FlushMode mode = random.nextInt(3) == 0 ? FlushMode.ASYNC_FLUSH : FlushMode.SYNC_FLUSH;
+        FlushMode mode = FlushMode.values()[random.nextInt(3)];
         return StoreConfig.at(ROOT)
                 .sizes(70 * 1024, 20 * (5 + random.nextInt(40)), 3500)
                 .flush(new FlushConfig(mode, Duration.ofMillis(10 + random.nextInt(30))))

@@ -265,7 +265,7 @@ final class ReplicaScenario {
             }
         }
         disk.cutPowerAfter(0);
-        boolean isKept = isKill || replicaConfig.flush().isSync();
+        boolean isKept = isKill || replicaConfig.flush().mode().flushesFirst(false);
         long end = replica.store().offsets().max();
         trace.say("opened, log ends at " + end);
         Broken.unless(

@@ -106,7 +106,7 @@ class FilePreallocatorTest implements FilePreallocator.Progress {
                 };
         preallocator =
                 new FilePreallocator(
-                        files, folder, FILE_BYTES, WINDOW_BYTES, forces, this, clock, byHand);
+                        files, folder, FILE_BYTES, WINDOW_BYTES, () -> forces, this, clock, byHand);
     }
 
     @Override

@@ -68,18 +68,19 @@ class LossesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aWriteThatAPowerCutHasLostWasConfirmedOnlyWithoutSyncFlush(boolean isSync)
+    void aWriteThatAPowerCutHasLostWasConfirmedUnlessTheStoreFlushedFirst(boolean flushedFirst)
             throws IOException {
         open().close();
         byte[] checkpoint = Files.readAllBytes(root.resolve("checkpoint"));
         fill(false);
         Files.write(root.resolve("checkpoint"), checkpoint);
-        Files.write(root.resolve("abort"), new byte[0]);
+        Files.writeString(root.resolve("abort"), flushedFirst ? "7 flush=1\n" : "7 flush=0\n");
         zero(offsets.get(390), offsets.get(392));
 
+        // The next run has the other mode, which must not count.
         try (MessageStore store =
-                open(isSync ? StoreFixture.syncConfig(root) : StoreFixture.config(root))) {
-            assertEquals(isSync ? 0 : 1, tallies(store).size());
+                open(flushedFirst ? StoreFixture.config(root) : StoreFixture.syncConfig(root))) {
+            assertEquals(flushedFirst ? 0 : 1, tallies(store).size());
         }
     }
 

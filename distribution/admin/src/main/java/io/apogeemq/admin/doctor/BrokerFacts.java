@@ -130,6 +130,11 @@ record BrokerFacts(
         return status.answer().map(it -> SettingRows.awaitingRestart(it.rows())).orElse(List.of());
     }
 
+    /** False for Apache's broker, and for one that has not told its status. */
+    boolean isOurs() {
+        return status.answer().flatMap(it -> it.number(StatusKeys.DISK_FREE_BYTES)).isPresent();
+    }
+
     boolean isElected() {
         return Boolean.parseBoolean(setting(ReplicationKeys.ENABLE_CONTROLLER_MODE));
     }

@@ -115,16 +115,9 @@ final class DiskSpace implements Check {
                 status.logDisk().map(StatusRows.Disk::totalBytes));
     }
 
-    private static boolean isOurs(BrokerFacts broker) {
-        return broker.status()
-                .answer()
-                .flatMap(it -> it.number(StatusKeys.DISK_FREE_BYTES))
-                .isPresent();
-    }
-
     /** Apache's broker cuts both ratios to their defaults, and deletes unread messages by default. */
     private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
-        if (isOurs(broker)) {
+        if (broker.isOurs()) {
             return settings;
         }
         RetentionConfig asked = retention(settings);
@@ -179,7 +172,7 @@ final class DiskSpace implements Check {
         RetentionConfig limits = store.limits;
         boolean refuses = store.used > limits.refuseRatio();
         // Apache's slaves delete by their own rules.
-        boolean follows = !store.broker.node().isMaster() && isOurs(store.broker);
+        boolean follows = !store.broker.node().isMaster() && store.broker.isOurs();
         String ofMaster = refuses ? "" : limits.isForced() ? "deleting" : "held";
         Finding.Builder finding =
                 Finding.of(Kind.DISK_FULL, Severity.CRITICAL, store.broker.about())

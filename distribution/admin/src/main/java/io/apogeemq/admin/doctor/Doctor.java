@@ -35,6 +35,7 @@ public final class Doctor {
                     new SlavesOutOfSync(),
                     new TroubledStandbys(),
                     new AwaitedRestarts(),
+                    new EarlyAnswers(),
                     new UnlikeSettings(),
                     new MissingSettings(),
                     new OpenAccess(),

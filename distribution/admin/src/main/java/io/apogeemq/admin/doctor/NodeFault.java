@@ -25,6 +25,7 @@ record NodeFault(Cause cause, String node, List<String> peers) {
         CUT_OFF(Kind.NODE_SICK, "cut"),
         SILENT(Kind.NODE_SICK, "silent"),
         SLOW(Kind.NODE_SICK, ""),
+        SLOW_DISK(Kind.NODE_SICK, "disk"),
         SUSPECTED(Kind.NODE_SICK, "suspected"),
         BROKEN_LINK(Kind.LINK_BROKEN, ""),
         SLOW_LINK(Kind.LINK_BROKEN, "slow");
@@ -116,13 +117,13 @@ record NodeFault(Cause cause, String node, List<String> peers) {
         List<NodeFault> faults = new ArrayList<>();
         for (SickNode sick : reports) {
             if (sick.isConfirmed() && open.remove(sick.name())) {
-                faults.add(
-                        new NodeFault(
-                                sick.symptom() == SickNode.Symptom.SILENT
-                                        ? Cause.SILENT
-                                        : Cause.SLOW,
-                                sick.name(),
-                                sick.seenBy()));
+                Cause cause =
+                        switch (sick.symptom()) {
+                            case SILENT -> Cause.SILENT;
+                            case SLOW_DISK -> Cause.SLOW_DISK;
+                            case SLOW, HUNG -> Cause.SLOW;
+                        };
+                faults.add(new NodeFault(cause, sick.name(), sick.seenBy()));
             }
         }
         for (SickNode sick :

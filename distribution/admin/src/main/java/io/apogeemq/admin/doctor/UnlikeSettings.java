@@ -38,14 +38,13 @@ final class UnlikeSettings implements Check {
             List.of(ReplicationKeys.SITE_NAME.name(), ReplicationKeys.STANDBY_OF.name());
 
     private static final String RETENTION = RetentionKeys.FILE_RESERVED_TIME.name();
+    private static final String FLUSH = BrokerConfigKeys.FLUSH_DISK_TYPE.name();
     private static final List<String> LIVE =
             List.of(RETENTION, BrokerConfigKeys.MAX_MESSAGE_SIZE.name());
 
     /** These count only on a master, and a fixed slave usually differs in some. */
     private static final List<String> FIXED_IF_ELECTED =
-            List.of(
-                    ReplicationKeys.CONTROLLER_ADDR.name(),
-                    BrokerConfigKeys.FLUSH_DISK_TYPE.name());
+            List.of(ReplicationKeys.CONTROLLER_ADDR.name(), FLUSH);
 
     private static final List<String> LIVE_IF_ELECTED =
             List.of(
@@ -162,7 +161,8 @@ final class UnlikeSettings implements Check {
                 && SettingValue.of(key, other.setting(key)) instanceof Duration two) {
             return two.compareTo(one) > 0 ? other : first;
         }
-        return isStored(key, other) && !isStored(key, first) ? other : first;
+        boolean isUnset = key.equals(FLUSH) && inSet(key, first).isEmpty();
+        return isUnset || (isStored(key, other) && !isStored(key, first)) ? other : first;
     }
 
     private static void compare(BrokerFacts master, BrokerFacts member, Findings findings) {
@@ -251,6 +251,9 @@ final class UnlikeSettings implements Check {
     }
 
     private static boolean differ(String key, String one, String other) {
+        if (key.equals(FLUSH) && one.isEmpty() != other.isEmpty()) {
+            return (one + other).equals("SYNC_FLUSH"); // EarlyAnswers names the other value
+        }
         return !one.isEmpty()
                 && !other.isEmpty()
                 && !one.equals(other)

@@ -94,7 +94,12 @@ final class SettingsCheck {
         String missing =
                 differing.keySet().stream()
                         .filter(key -> !accepted.contains(key))
-                        .map(key -> key + '=' + differing.get(key))
+                        .map(
+                                key ->
+                                        key
+                                                + (differing.get(key).isEmpty()
+                                                        ? " (not set)"
+                                                        : '=' + differing.get(key)))
                         .collect(Collectors.joining(" "));
         if (!missing.isEmpty()) {
             throw new CommandFailed(

@@ -60,10 +60,10 @@ class BrokerPagesTest {
                 changed.keySet().stream()
                         .filter(it -> !changed.get(it).booleanOr("derived", true))
                         .collect(Collectors.toSet()));
-        assertEquals("ASYNC_FLUSH", changed.get("flushDiskType").requireString("defaultValue"));
+        assertEquals("not set", changed.get("flushDiskType").requireString("defaultValue"));
         assertFalse(settings.requireObject("values").has("maxMessageSize"));
         String page = http.text("/brokers/broker-a/settings");
-        assertTrue(page.contains("Default: ASYNC_FLUSH") && page.contains("maxMessageSize"), page);
+        assertTrue(page.contains("Default: not set") && page.contains("maxMessageSize"), page);
     }
 
     @Test

@@ -43,6 +43,7 @@ public record ControllerHeartbeatRequestHeader(
         Set<Long> slow,
         Set<Long> suspected,
         long stallMillis,
+        FlushTimes flushes,
         int minCopies,
         int disputedEpoch)
         implements CommandHeader {
@@ -107,6 +108,7 @@ public record ControllerHeartbeatRequestHeader(
                 ids(in.stringOr("slow", "")),
                 ids(in.stringOr("suspected", "")),
                 in.longOr("stallMillis", 0),
+                new FlushTimes(in.longOr("fastestFlush", 0), in.longOr("lastFlush", 0)),
                 in.intOr("minCopies", 0),
                 in.intOr("disputedEpoch", 0));
     }
@@ -147,6 +149,10 @@ public record ControllerHeartbeatRequestHeader(
         putIds(out, "suspected", suspected);
         if (stallMillis != 0) {
             out.put("stallMillis", stallMillis);
+        }
+        if (flushes.lastMillis() != 0) {
+            out.put("fastestFlush", flushes.fastestMillis());
+            out.put("lastFlush", flushes.lastMillis());
         }
         if (minCopies != 0) {
             out.put("minCopies", minCopies);

@@ -19,6 +19,8 @@ public record SickNode(String name, Symptom symptom, List<String> seenBy, boolea
         HUNG,
         /** It sends heartbeats, but its slaves are late. */
         SLOW,
+        /** Its flushes take far longer than those of its peers. */
+        SLOW_DISK,
         /** Its slaves stopped answering without closing their connections, and no heartbeat arrives. */
         SILENT;
 
