@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The tools advise what may lose messages late, and after what is safe. */
 class AdviceTest {
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, MASTER_FLUSH);
 
     @Test
     void aHealthyFirstStartShowsOnlyProgress() {

@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
+
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -335,7 +337,7 @@ final class BrokerHost {
 
     void cutPower(long downNanos) {
         if (!isDown) {
-            hasLostPages = !layout.isSyncFlush();
+            hasLostPages = layout.flush() != SYNC_FLUSH;
             network.setPower(ip, false);
             end(disk.afterPowerCut(time.random().nextLong()), downNanos);
         }
@@ -364,7 +366,14 @@ final class BrokerHost {
         int position = (int) (physicalOffset % LOG_FILE_BYTES);
         return disk.has(file)
                 && Arrays.equals(bytes, disk.bytesOf(file, position, bytes.length))
-                && (!layout.isSyncFlush() || disk.isOnDisk(file, position, bytes.length));
+                && (layout.flush() != SYNC_FLUSH || disk.isOnDisk(file, position, bytes.length));
+    }
+
+    /** Whether these bytes of the log would survive a power cut. */
+    boolean hasFlushed(long physicalOffset, byte[] bytes) {
+        int position = (int) (physicalOffset % LOG_FILE_BYTES);
+        return has(physicalOffset, bytes)
+                && disk.isOnDisk(logFile(physicalOffset), position, bytes.length);
     }
 
     /** Whether the last bytes below an offset would survive a power cut. */

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +33,7 @@ class CarriedLettersFailoverTest {
     @CsvSource({"true, 87", "false, 87", "false, 10"})
     void theNextMasterHasEachLetterOnce(boolean diesWithinAStep, int slaveDiskPercent) {
         ScriptedCluster.play(
-                new Layout(Layout.Kind.ELECTED, 2, 1, false, false, false),
+                new Layout(Layout.Kind.ELECTED, 2, 1, MASTER_FLUSH, false, false),
                 brokers -> brokers.forEach(it -> it.addSetting("cleanFileForciblyEnable=true")),
                 cluster -> play(cluster, diesWithinAStep, slaveDiskPercent));
     }

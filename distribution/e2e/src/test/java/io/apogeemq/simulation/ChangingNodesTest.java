@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,7 +25,7 @@ class ChangingNodesTest {
     @Test
     void aNewNodeThatIsNotStartedIsOneWarningAndItsCopiesAreNone() {
         NodeScenario.play(
-                new NodeScenario.Shape(3, 3, false, true),
+                new NodeScenario.Shape(3, 3, MASTER_FLUSH, true),
                 it -> {
                     ClusterPlan stale = it.cluster.plan;
                     assertTrue(it.machines.add(4).hasSucceeded());
@@ -50,7 +51,7 @@ class ChangingNodesTest {
     @Test
     void oneNodeBecomesThreeWithoutAnAlarm() {
         NodeScenario.play(
-                new NodeScenario.Shape(1, 1, false, true),
+                new NodeScenario.Shape(1, 1, MASTER_FLUSH, true),
                 it -> {
                     assertTrue(it.machines.add(2, 3).hasSucceeded());
                     it.startAll();
@@ -62,11 +63,13 @@ class ChangingNodesTest {
     @Test
     void aRemovedNodeIsNoFaultForToolsThatStillListIt() {
         NodeScenario.play(
-                new NodeScenario.Shape(4, 2, false),
+                new NodeScenario.Shape(4, 2, MASTER_FLUSH),
                 it -> {
                     String stale = it.cluster.plan.nameServers();
                     ClusterSurvey console = it.cluster.survey(stale);
                     BrokerDirectory.read(console);
+                    it.pass(30); // a controller that has just started is not ready while the lead
+                    // moves
 
                     assertTrue(it.machines.remove(1).hasSucceeded());
                     assertEquals(Set.of(), alarmsUntilWhole(it));
@@ -84,7 +87,7 @@ class ChangingNodesTest {
     @Test
     void aDeadNodeMayBeRemovedAndIsThenNotToBeReplaced() {
         NodeScenario.play(
-                new NodeScenario.Shape(4, 1, false),
+                new NodeScenario.Shape(4, 1, MASTER_FLUSH),
                 it -> {
                     it.machines.destroy(it.cluster.hosts.get(1));
                     it.pass(20);

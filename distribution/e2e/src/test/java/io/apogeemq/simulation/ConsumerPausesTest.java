@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static io.apogeemq.simulation.Timeline.MILLISECOND;
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -51,7 +52,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers go on as soon as senders do. All leases last a minute, so one that is left over shows. */
 class ConsumerPausesTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
     private static final String TOPIC = Producers.TOPIC;
     private static final String GROUP = "readers";
     private static final String KEY = "key";

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the NameServer of a node tells clients while it can't hear other nodes. */
 @GateOnly
 class CutOffRoutesTest {
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, MASTER_FLUSH);
 
     /** The leader of the controllers is at an end of two of these links. */
     @ParameterizedTest
@@ -109,7 +110,7 @@ class CutOffRoutesTest {
     @Test
     void twoOfFiveAreCutOffTogetherAndNotTakenForDead() {
         play(
-                new NodeScenario.Shape(5, 5, false),
+                new NodeScenario.Shape(5, 5, MASTER_FLUSH),
                 it -> {
                     for (int other : List.of(2, 3, 4)) {
                         cut(it, 1, other, true, 60);

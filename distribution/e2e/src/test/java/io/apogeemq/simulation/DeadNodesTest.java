@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code doctor} and the console say while nodes are down. */
 class DeadNodesTest {
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, MASTER_FLUSH);
 
     @Test
     void aKilledNodeIsOneFindingWhicheverNameServersAreAsked() {
@@ -94,7 +95,7 @@ class DeadNodesTest {
     @Test
     void aNodeWithoutAControllerCostsOnlyItsCopies() {
         NodeScenario.play(
-                new NodeScenario.Shape(5, 5, false),
+                new NodeScenario.Shape(5, 5, MASTER_FLUSH),
                 it -> {
                     it.cluster.hosts.get(4).kill();
                     it.pass(30);

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -100,7 +101,9 @@ class DemotionTest {
                         cluster.pass(4);
                         cluster.awaitMessages(old, 4 * term);
                         assertEquals(
-                                0, old.disk().meter().count(Work.OPENS, "abort"), "reopenings");
+                                0,
+                                old.disk().meter().count(Work.BYTES_READ, "queues"),
+                                "reopenings");
                         for (Class<?> part : List.of(FeatureHost.class, StateJournal.class)) {
                             List<String> paths = Reachable.pathsTo(part, old.server());
                             assertEquals(1, paths.size(), paths::toString);
@@ -199,7 +202,7 @@ class DemotionTest {
 
     private static void play(BiConsumer<ScriptedCluster, BrokerHost> script) {
         ScriptedCluster.play(
-                new Layout(Layout.Kind.ELECTED, 3, 1, false, false, false),
+                new Layout(Layout.Kind.ELECTED, 3, 1, MASTER_FLUSH, false, false),
                 BrokerHost::preferLast,
                 cluster -> {
                     BrokerHost master = cluster.brokers.get(2);

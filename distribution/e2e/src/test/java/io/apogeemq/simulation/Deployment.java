@@ -2,6 +2,7 @@ package io.apogeemq.simulation;
 
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ final class Deployment implements AutoCloseable {
     record Plan(
             Layout.Kind kind,
             int brokers,
-            boolean isSyncFlush,
+            FlushMode flush,
             boolean hasStandby,
             Duration logRetention) {
         static Plan draw(Timeline time) {
@@ -43,7 +44,7 @@ final class Deployment implements AutoCloseable {
             return new Plan(
                     kind,
                     brokers,
-                    time.oneIn(3),
+                    Layout.drawFlush(time),
                     !time.oneIn(3),
                     time.oneIn(2) ? SHORT_LOG : LONG_LOG);
         }
@@ -102,7 +103,7 @@ final class Deployment implements AutoCloseable {
     }
 
     private Site addSite(Layout.Kind kind, int brokers, List<String> settings) {
-        var layout = new Layout(kind, brokers, 1, plan.isSyncFlush(), false, false);
+        var layout = new Layout(kind, brokers, 1, plan.flush(), false, false);
         var site = new Site(time, network, layout, sites.size() + 1, settings);
         sites.add(site);
         return site;

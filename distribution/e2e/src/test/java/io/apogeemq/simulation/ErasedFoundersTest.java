@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@link NodeScenario} checks that they found no second cluster, and that all remaining messages are readable in the end.
  */
 class ErasedFoundersTest {
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 2, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 2, MASTER_FLUSH);
     private static final String LATER_NODES = "laterNodes=127.0.1.4,127.0.1.5";
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.ClientException;
@@ -23,6 +25,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -51,7 +54,7 @@ final class Fleet implements AutoCloseable {
     private final SortedMap<String, List<BrokerHost>> hosts = new TreeMap<>(); // by broker name
     private final List<Terminal> terminals = new ArrayList<>();
     private final AdminClient admin;
-    private final boolean isSyncFlush;
+    private final FlushMode flush;
     private int kills;
     private int machines;
     private boolean isCalm;
@@ -60,7 +63,7 @@ final class Fleet implements AutoCloseable {
         this.time = time;
         this.network = new Network(time);
         this.admin = terminal().admin();
-        this.isSyncFlush = time.oneIn(3);
+        this.flush = Layout.drawFlush(time);
     }
 
     void start() {
@@ -73,7 +76,7 @@ final class Fleet implements AutoCloseable {
         for (String name : List.of("a", "b", "c")) {
             boolean isPair = name.equals(pair);
             var kind = isPair ? Layout.Kind.ELECTED : Layout.Kind.ASYNC_MASTER;
-            var layout = new Layout(kind, isPair ? 2 : 1, 1, isSyncFlush, false, true);
+            var layout = new Layout(kind, isPair ? 2 : 1, 1, flush, false, true);
             for (int i = 0; i < layout.brokers(); i++) {
                 var host =
                         new BrokerHost(
@@ -228,7 +231,7 @@ final class Fleet implements AutoCloseable {
         kills++;
         if (time.oneIn(4)) {
             host.stop(downNanos);
-        } else if (isSyncFlush && time.oneIn(2)) {
+        } else if (flush != ASYNC_FLUSH && time.oneIn(2)) {
             host.cutPower(downNanos);
         } else {
             host.kill(downNanos);

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +28,7 @@ class FoundingTest implements Founding.Servers {
     @Test
     void aFolderWithoutThePlanJoinsTheNodesThatWereAdded() {
         NodeScenario.play(
-                new NodeScenario.Shape(1, 1, false),
+                new NodeScenario.Shape(1, 1, MASTER_FLUSH),
                 it -> {
                     NodeHost first = it.cluster.hosts.get(0);
                     Plan original = first.plan();
@@ -50,7 +51,7 @@ class FoundingTest implements Founding.Servers {
     @Test
     void aClusterThatSuchAFolderFoundsAloneHidesNoMessage() {
         NodeScenario.play(
-                new NodeScenario.Shape(1, 1, false),
+                new NodeScenario.Shape(1, 1, MASTER_FLUSH),
                 it -> {
                     NodeHost first = it.cluster.hosts.get(0);
                     Plan original = first.plan();

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -19,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a master has only in memory reaches the next one, if it hands over as planned. */
 class LastRecordsTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
 
     @Test
     void anOrderlyGroupGoesOnAtOnce() {

@@ -1,5 +1,10 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
+
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,7 +19,7 @@ record Layout(
         Kind kind,
         int brokers,
         int minCopies,
-        boolean isSyncFlush,
+        FlushMode flush,
         boolean hasStorageFaults,
         boolean hasPops) {
     /** How masters are chosen, and what they wait for. */
@@ -26,17 +31,29 @@ record Layout(
     }
 
     static Layout draw(Timeline time) {
-        boolean isSyncFlush = time.oneIn(3);
+        FlushMode flush = drawFlush(time);
         boolean storage = Math.floorMod(time.seed(), 4) == 2;
         boolean pops = Math.floorMod(time.seed(), 8) == 7 || Math.floorMod(time.seed(), 16) == 2;
         return switch (time.random().nextInt(10)) {
-            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, isSyncFlush, storage, pops);
-            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush, storage, pops);
-            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush, storage, pops);
-            case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush, storage, pops);
-            default ->
-                    new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush, storage, pops);
+            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, flush, storage, pops);
+            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, flush, storage, pops);
+            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, flush, storage, pops);
+            case 4 -> new Layout(Kind.ELECTED, 2, 1, flush, storage, pops);
+            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, flush, storage, pops);
         };
+    }
+
+    /** Half of all seeds have the default. */
+    static FlushMode drawFlush(Timeline time) {
+        if (time.oneIn(3)) {
+            return SYNC_FLUSH;
+        }
+        return Math.floorMod(time.seed() / 3, 4) == 3 ? ASYNC_FLUSH : MASTER_FLUSH;
+    }
+
+    /** Empty for the default. */
+    static String setting(FlushMode flush) {
+        return flush == MASTER_FLUSH ? "" : "flushDiskType=" + flush;
     }
 
     /** Whether members return with damaged logs. */
@@ -56,7 +73,7 @@ record Layout(
                         "brokerId=" + (isMaster ? 0 : 1),
                         minCopies == 0 ? "" : "minInSyncReplicas=" + minCopies,
                         "fileReservedTime=" + (hasStorageFaults ? 0 : 72),
-                        "flushDiskType=" + (isSyncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH"))
+                        setting(flush))
                 .filter(it -> !it.isEmpty())
                 .toList();
     }

@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
+
 import io.apogeemq.simulation.Deployment.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +80,7 @@ final class Ledger {
                                 it ->
                                         it.master() == broker
                                                 && it.layout.kind() == Layout.Kind.SYNC_MASTER);
-        if (!deployment.plan.isSyncFlush() && !isSyncMaster) {
+        if (deployment.plan.flush() != SYNC_FLUSH && !isSyncMaster) {
             mayBeSetAside.addAll(before);
         }
     }

@@ -1,9 +1,12 @@
 package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +15,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A master and its slave end with the same messages, though a record was lost or never written. */
 class LogHolesTest {
@@ -44,6 +47,7 @@ class LogHolesTest {
     @Test
     void aMasterThatFindsNoNameServerAfterAPowerCutKeepsNoHole() {
         play(
+                new Layout(Layout.Kind.ASYNC_MASTER, 2, 1, ASYNC_FLUSH, false, false),
                 () -> {
                     master.process().stall("checkpoint", FOR_GOOD);
                     cluster.pass(12); // one that was planned before still happens
@@ -88,11 +92,18 @@ class LogHolesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    @CsvSource({
+        "SYNC_FLUSH, true",
+        "SYNC_FLUSH, false",
+        "ASYNC_FLUSH, true",
+        "ASYNC_FLUSH, false",
+        "MASTER_FLUSH, true",
+        "MASTER_FLUSH, false"
+    })
     void aSynchronousMasterKeepsWhatFollowsAHoleThatNobodyCanFill(
-            boolean isSyncFlush, boolean isSlaveEmptied) {
+            FlushMode flush, boolean isSlaveEmptied) {
         playSynchronous(
-                isSyncFlush,
+                flush,
                 at -> {
                     List<String> sent = cluster.queue(master);
                     slave.kill(FOR_GOOD);
@@ -120,10 +131,10 @@ class LogHolesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aSynchronousMasterFetchesTheEndOfASlaveWhoseLogEndsInTheHole(boolean isSyncFlush) {
+    @EnumSource
+    void aSynchronousMasterFetchesTheEndOfASlaveWhoseLogEndsInTheHole(FlushMode flush) {
         playSynchronous(
-                isSyncFlush,
+                flush,
                 at -> {
                     List<String> sent = cluster.queue(master);
                     slave.cutPower(FOR_GOOD);
@@ -143,7 +154,7 @@ class LogHolesTest {
     @Test
     void aSlaveLetsNoConsumerSkipALostEndThatItsMasterHas() {
         playSynchronous(
-                false,
+                FlushMode.ASYNC_FLUSH,
                 at -> {
                     slave.stop(FOR_GOOD);
                     cluster.await("it has stopped", slave::isDown);
@@ -168,9 +179,9 @@ class LogHolesTest {
     }
 
     /** The script gets the offsets of 20 messages that are on both disks, behind the checkpoints. */
-    private void playSynchronous(boolean isSyncFlush, Consumer<List<Long>> script) {
+    private void playSynchronous(FlushMode flush, Consumer<List<Long>> script) {
         play(
-                new Layout(Layout.Kind.SYNC_MASTER, 2, 1, isSyncFlush, false, false),
+                new Layout(Layout.Kind.SYNC_MASTER, 2, 1, flush, false, false),
                 () -> {
                     cluster.brokers.forEach(it -> it.process().stall("checkpoint", FOR_GOOD));
                     cluster.pass(12); // one that was planned before still happens
@@ -181,7 +192,7 @@ class LogHolesTest {
     }
 
     private void play(Runnable script) {
-        play(new Layout(Layout.Kind.ASYNC_MASTER, 2, 1, false, false, false), script);
+        play(new Layout(Layout.Kind.ASYNC_MASTER, 2, 1, MASTER_FLUSH, false, false), script);
     }
 
     private void play(Layout layout, Runnable script) {

@@ -13,6 +13,7 @@ enum Mistake {
             "replication/ReplicaConnection",
             "next = sentEnd - body.remaining();",
             "$0 if (WRONG) replica.reported(next);"),
+    ACKNOWLEDGES_BEFORE_THE_FLUSH(Layout.Kind.ELECTED, "Roles", "flushAs(true", "$0 && !WRONG"),
     REPORTS_WHAT_IS_NOT_FLUSHED(
             Layout.Kind.ELECTED,
             "replication/LogReceiver",
@@ -47,7 +48,7 @@ enum Mistake {
     KEEPS_RECORDS_BEHIND_A_HOLE(
             Layout.Kind.SYNC_MASTER,
             "replication/MemberStore",
-            "closed.truncate(whole);",
+            "closed.truncate(whole, flushedFirst);",
             "if (!WRONG) $0"),
     TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN(
             Layout.Kind.ELECTED,

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,7 @@ class NinePodsTest {
     @Test
     void theFirstThreeShareAZoneAndAreErased() {
         NodeScenario.playFirstStart(
-                new NodeScenario.Shape(3, 3, false),
+                new NodeScenario.Shape(3, 3, MASTER_FLUSH),
                 it -> {
                     List<NodeHost> founders = List.copyOf(it.cluster.hosts);
                     Plan original = it.cluster.newest();

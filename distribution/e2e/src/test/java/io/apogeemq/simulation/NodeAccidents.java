@@ -100,7 +100,8 @@ final class NodeAccidents {
         switch (dice.random().nextInt(3)) {
             case 0 -> note("stop", running).forEach(NodeHost::stop);
             case 1 -> note("kill", running).forEach(NodeHost::kill);
-            default -> ledger.excuse(() -> note("power cut", running).forEach(NodeHost::cutPower));
+            default ->
+                    ledger.cutPower(() -> note("power cut", running).forEach(NodeHost::cutPower));
         }
     }
 

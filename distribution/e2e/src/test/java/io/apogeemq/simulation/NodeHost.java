@@ -68,7 +68,7 @@ final class NodeHost implements Founding.Servers {
             traceTopicEnable=false
             diskSpaceReserve=0
             cleanFileForciblyEnable=false
-            flushDiskType=%s
+            %s
             """;
 
     /** Learns what a node does by itself. */
@@ -117,7 +117,7 @@ final class NodeHost implements Founding.Servers {
                         CLUSTER,
                         cluster.shape.hasUsers() ? NodeFiles.PASSWORD_KEY : "",
                         BrokerHost.LOG_FILE_BYTES,
-                        cluster.shape.isSyncFlush() ? "SYNC_FLUSH" : "ASYNC_FLUSH");
+                        Layout.setting(cluster.shape.flush()));
         io(
                 () -> {
                     Files.createDirectories(folder.resolve(NodeFiles.DATA));

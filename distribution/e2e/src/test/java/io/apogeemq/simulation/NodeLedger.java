@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
@@ -162,6 +164,18 @@ final class NodeLedger {
             log.info("the accident has destroyed {}", gone);
         }
         destroyed.addAll(gone);
+    }
+
+    /** Only under {@code ASYNC_FLUSH} may a power cut take a message that no other accident has touched. */
+    void cutPower(Runnable cut) {
+        Set<String> owed = new HashSet<>(confirmed.keySet());
+        owed.removeAll(destroyed);
+        owed.removeAll(weakened);
+        excuse(cut);
+        owed.retainAll(destroyed);
+        time.check(
+                owed.isEmpty() || cluster.shape.flush() == ASYNC_FLUSH,
+                () -> "a power cut has taken " + owed);
     }
 
     /**

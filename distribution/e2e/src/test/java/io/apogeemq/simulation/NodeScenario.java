@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -46,20 +47,19 @@ final class NodeScenario implements NodeControllers.Watch, NodeHost.Watch {
      * @param hasUsers whether the nodes have a key for passwords. Each start of a broker then takes real time.
      * @param hasZones whether the nodes are in three zones, in turn
      */
-    record Shape(
-            int nodes, int replicaSets, boolean isSyncFlush, boolean hasUsers, boolean hasZones) {
-        Shape(int nodes, int replicaSets, boolean isSyncFlush, boolean hasUsers) {
-            this(nodes, replicaSets, isSyncFlush, hasUsers, false);
+    record Shape(int nodes, int replicaSets, FlushMode flush, boolean hasUsers, boolean hasZones) {
+        Shape(int nodes, int replicaSets, FlushMode flush, boolean hasUsers) {
+            this(nodes, replicaSets, flush, hasUsers, false);
         }
 
-        Shape(int nodes, int replicaSets, boolean isSyncFlush) {
-            this(nodes, replicaSets, isSyncFlush, false);
+        Shape(int nodes, int replicaSets, FlushMode flush) {
+            this(nodes, replicaSets, flush, false);
         }
 
         static Shape draw(Timeline time) {
             int nodes = time.anyOf(List.of(1, 3, 3, 3, 3, 4, 5));
             int sets = time.anyOf(List.of(1, 1, 1, 1, 2, nodes));
-            return new Shape(nodes, Math.min(nodes, sets), time.oneIn(3), time.oneIn(8));
+            return new Shape(nodes, Math.min(nodes, sets), Layout.drawFlush(time), time.oneIn(8));
         }
     }
 

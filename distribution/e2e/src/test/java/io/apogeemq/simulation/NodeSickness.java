@@ -17,6 +17,8 @@ record NodeSickness(Fault fault, int strength, Direction direction, boolean lead
         /** Writes still reach the page cache, and sends wait for the flush. */
         HUNG_FLUSH(0, 0),
         SLOW_DISK(100, 1000),
+        /** Writes still reach the page cache at once. */
+        SLOW_FLUSH(100, 1000),
         /** From the other nodes, but not from clients. */
         CUT_OFF(0, 0),
         BROKEN_LINK(0, 0),

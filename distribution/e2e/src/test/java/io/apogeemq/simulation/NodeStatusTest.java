@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +13,7 @@ class NodeStatusTest {
     @Test
     void showsADeadNodeAndWhoLeadsInItsPlace() {
         NodeScenario.play(
-                new NodeScenario.Shape(3, 3, false),
+                new NodeScenario.Shape(3, 3, MASTER_FLUSH),
                 it -> {
                     it.cluster.controllers.startHeartbeats();
                     assertStates(it, "up", "up", "up");

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -222,7 +223,7 @@ class OldLogTest {
                         "archiveMaxDelay=2000",
                         "archiveLocation=" + Files.createTempDirectory(archives, "archive"));
         ScriptedCluster.play(
-                new Layout(Layout.Kind.ELECTED, 2, 1, false, false, false),
+                new Layout(Layout.Kind.ELECTED, 2, 1, MASTER_FLUSH, false, false),
                 brokers -> brokers.forEach(it -> settings.forEach(it::addSetting)),
                 script);
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A producer with an old route sends its messages and its heartbeats only to a former master. */
 class ProducersAtSlavesTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
 
     private final List<String> replies = new ArrayList<>();
     private final ProcessorTable answers =

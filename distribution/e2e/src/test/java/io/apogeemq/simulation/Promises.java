@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * of the controller, each broker that could lead next must have all of it on its disk.
  *
  * <p>An unclean election excuses what the disk of its winner lacks. Earlier promises are void if all of
- * those brokers lost pages in power cuts, or if an asynchronous master was replaced.
+ * those brokers lost pages in power cuts under {@code ASYNC_FLUSH}, or if an asynchronous master was replaced.
  */
 final class Promises {
     private static final Logger log = LoggerFactory.getLogger(Promises.class);
@@ -25,6 +27,13 @@ final class Promises {
     private record Promise(String name, long physicalOffset) {
         boolean isKeptBy(BrokerHost broker) {
             return isInLogOf(broker) || physicalOffset < broker.logStart();
+        }
+
+        boolean isOnDiskOf(BrokerHost broker) {
+            return physicalOffset < broker.logStart()
+                    || broker.hasFlushed(
+                            physicalOffset + BODY_POSITION,
+                            name.getBytes(StandardCharsets.US_ASCII));
         }
 
         boolean isInLogOf(BrokerHost broker) {
@@ -123,6 +132,10 @@ final class Promises {
                         .filter(it -> it.mayLackMessages() || it.isStale() || promise.isKeptBy(it))
                         .count();
         time.check(copies >= layout.minCopies(), () -> promise + " has too few copies");
+        time.check(
+                layout.flush() == ASYNC_FLUSH
+                        || brokers.stream().anyMatch(it -> it.isStale() || promise.isOnDiskOf(it)),
+                () -> promise + " is on no disk");
     }
 
     void delivered(String name, long physicalOffset, long askedAt) {
@@ -219,7 +232,9 @@ final class Promises {
     }
 
     void checkAll() {
-        if (!keepers.isEmpty() && keepers.stream().allMatch(BrokerHost::mayLackMessages)) {
+        if (layout.flush() == ASYNC_FLUSH
+                && !keepers.isEmpty()
+                && keepers.stream().allMatch(BrokerHost::mayLackMessages)) {
             hadTotalLoss = true;
             makeVoid();
         }

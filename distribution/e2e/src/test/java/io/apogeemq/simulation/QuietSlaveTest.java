@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,7 @@ class QuietSlaveTest {
     @Test
     void theFirstMessageAfterAPauseLeavesTheSlaveInSync() {
         ScriptedCluster.play(
-                new Layout(Layout.Kind.SYNC_MASTER, 2, 1, false, false, false),
+                new Layout(Layout.Kind.SYNC_MASTER, 2, 1, MASTER_FLUSH, false, false),
                 brokers -> brokers.get(0).addSetting("haMaxTimeSlaveNotCatchup=100"),
                 cluster -> {
                     BrokerHost master = cluster.brokers.get(0);

@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -187,7 +188,7 @@ class RegistrationsTest {
     private void startCluster() {
         startNameServer();
         new ControllerGroup(time, network, false, group -> {}).restart(0);
-        var layout = new Layout(Layout.Kind.ELECTED, 3, 1, false, false, false);
+        var layout = new Layout(Layout.Kind.ELECTED, 3, 1, MASTER_FLUSH, false, false);
         members = new ArrayList<>();
         for (int number = 1; number <= layout.brokers(); number++) {
             members.add(new BrokerHost(time, network, layout, number));

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /** A request that a slave passes on behaves as it does at the master. */
 class RelayTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
     private static final String TOPIC = Producers.TOPIC;
     private static final String CLIENT_HOST = "127.0.4.2";
 
@@ -201,6 +203,9 @@ class RelayTest {
     void aSendThatCanLeaveDoesNotWaitForAHandOver() {
         play(
                 client -> {
+                    // A master without clients would not stay.
+                    assertAnswer(
+                            ResponseCode.SUCCESS, call(client, master, message(TOPIC, "P100000")));
                     handOverSlowly();
                     // The master first hears from its controller, and a packet can take 100 ms.
                     cluster.time.sleep(400 * Timeline.MILLISECOND);
@@ -217,8 +222,8 @@ class RelayTest {
                     assertAnswer(
                             ResponseCode.SUCCESS,
                             call(client, master, canLeave(message(TOPIC, "P200001"))));
-                    cluster.awaitMessages(slave, 1);
-                    assertEquals(List.of("P200001"), cluster.queue(slave));
+                    cluster.awaitMessages(slave, 2);
+                    assertEquals(List.of("P100000", "P200001"), cluster.queue(slave));
                 });
     }
 

@@ -9,6 +9,8 @@ import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.Layout.Kind.ELECTED;
 import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +28,7 @@ class ReplicaMishapsTest {
     @Test
     void aSlaveUploadsWhatHasVanishedSinceItsMasterDeletedIt() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, true, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, true, SHORT_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     awaitDeletion(it);
@@ -44,7 +46,7 @@ class ReplicaMishapsTest {
     @ValueSource(ints = {0, 1})
     void aStandbyThatStartsOverUploadsOnlyWhatHasVanished(int vanished) {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, true, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, true, SHORT_LOG),
                 it -> {
                     it.pass(4);
                     it.deployment.standby().orElseThrow().master().kill(25 * SECOND);
@@ -62,7 +64,7 @@ class ReplicaMishapsTest {
     @Test
     void replicasUploadNothingToAWholeArchive() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, true, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, true, SHORT_LOG),
                 it -> {
                     awaitDeletion(it);
                     it.pass(4);
@@ -75,7 +77,7 @@ class ReplicaMishapsTest {
     @Test
     void eachLogFileOfASeriesIsComparedWithTheArchive() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, SHORT_LOG),
                 it -> {
                     it.fillLog(3);
                     it.pass(3);
@@ -90,7 +92,7 @@ class ReplicaMishapsTest {
     @Test
     void doctorCountsAVanishedObjectBesideOtherProblems() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, SHORT_LOG),
                 it -> {
                     awaitDeletion(it);
                     it.pass(6);
@@ -115,7 +117,7 @@ class ReplicaMishapsTest {
     @Test
     void theSlaveOfAStandbyKeepsWhatBothMastersHaveLost() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, true, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, true, LONG_LOG),
                 it -> {
                     it.remedies.promote(it.deployment.standby().orElseThrow(), false);
                     long newest = it.fillLog(2);
@@ -128,7 +130,7 @@ class ReplicaMishapsTest {
     @Test
     void aRestoreAtAReplacedSiteIsNoConsentForItsSlave() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, true, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, true, LONG_LOG),
                 it -> {
                     BrokerHost old = it.deployment.master();
                     it.mishaps.forceSwitch(it.deployment.standby().orElseThrow(), 5 * SECOND);
@@ -141,7 +143,7 @@ class ReplicaMishapsTest {
     @Test
     void doctorCountsWhatIsRepairedInATailThatTheMasterLacks() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, true, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, true, LONG_LOG),
                 it -> {
                     it.fillLog(2);
                     it.pass(12);
@@ -165,7 +167,7 @@ class ReplicaMishapsTest {
     @Test
     void aMasterDoesNotGoOnBehindADamagedEndThatItHasFetched() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, true, true, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, SYNC_FLUSH, true, LONG_LOG),
                 it -> {
                     BrokerHost slave = it.deployment.active().slaves().get(0);
                     it.traffic.stop();
@@ -188,7 +190,7 @@ class ReplicaMishapsTest {
     @Test
     void aSlaveQueuesTheMessagesThatHaveGotTheOffsetsOfDamagedOnes() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     it.traffic.stop();
@@ -217,7 +219,7 @@ class ReplicaMishapsTest {
     @Test
     void aSlaveKeepsTheBeginningOfAnEpochThatIsDamagedAtItsMaster() {
         MishapScenario.play(
-                new Plan(ELECTED, 2, false, false, LONG_LOG),
+                new Plan(ELECTED, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost slave = it.deployment.active().slaves().get(0);
                     it.pass(2);
@@ -236,7 +238,7 @@ class ReplicaMishapsTest {
     @Nightly
     void anElectedMasterThatWaitsForARepairIsNotTakenForHung() {
         MishapScenario.play(
-                new Plan(ELECTED, 2, false, true, LONG_LOG),
+                new Plan(ELECTED, 2, MASTER_FLUSH, true, LONG_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     long second = it.fillLog(2);

@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.Test;
 
 /** Slaves keep a timer wheel, so a new master delivers each timer once without reading the old log. */
 class ReplicaTimersTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
     private static final int OLD_FILES = 16;
     private static final Predicate<String> OF_TIMERS =
             thread -> thread.contains("timer") || thread.contains("ha-tables");

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A master stops and gets its lead back, while clients keep their routes and heartbeats for as long as Apache's do. */
 class RestartTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
     private static final long STEP = 5 * Timeline.MILLISECOND;
 
     @Quick
@@ -300,7 +302,7 @@ class RestartTest {
     @Test
     void everyRouteHasAMasterThroughTheRestartOfANode() {
         NodeScenario.play(
-                new NodeScenario.Shape(3, 1, false),
+                new NodeScenario.Shape(3, 1, MASTER_FLUSH),
                 it -> {
                     it.ledger.send(1);
                     it.pass(1);
@@ -330,7 +332,7 @@ class RestartTest {
     @Test
     void aStartingNameServerGivesNoRouteThatLacksAMaster() {
         NodeScenario.play(
-                new NodeScenario.Shape(3, 3, false),
+                new NodeScenario.Shape(3, 3, MASTER_FLUSH),
                 it -> {
                     NodeHost node = it.cluster.hosts.get(0);
                     node.stop();

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.group.ConsumeFrom;
@@ -39,8 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a start or a change of the master, consumers return one by one, and pull before their heartbeat. */
 class ReturningMembersTest {
     private static final Layout ALONE =
-            new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, false, false, false);
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+            new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, MASTER_FLUSH, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
     private static final long VERSION = 7;
     private static final SubscriptionData PAID = subscription("TAG", "paid");
 

@@ -4,6 +4,7 @@ import static io.apogeemq.simulation.Deployment.SHORT_LOG;
 import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -195,7 +196,7 @@ class ReturningStandbyTest {
 
     private void play(Runnable script) {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, true, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, true, SHORT_LOG),
                 scenario -> {
                     it = scenario;
                     master = it.deployment.master();

@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,7 +80,7 @@ class ReusedOffsetsTest {
     @Test
     void afterAStartOnASnapshotUnderSyncFlush() {
         ScriptedCluster.play(
-                new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, true, false, false),
+                new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, SYNC_FLUSH, false, false),
                 cluster -> {
                     BrokerHost broker = cluster.brokers.get(0);
                     cluster.send(broker, 5);
@@ -98,7 +100,7 @@ class ReusedOffsetsTest {
     @CsvSource({"true, false", "true, true", "false, true"})
     void afterAnArchiveWasAdopted(boolean commits, boolean failsOver) {
         MishapScenario.play(
-                new Plan(Layout.Kind.SYNC_MASTER, 2, false, false, Deployment.LONG_LOG),
+                new Plan(Layout.Kind.SYNC_MASTER, 2, MASTER_FLUSH, false, Deployment.LONG_LOG),
                 it -> {
                     if (!commits) {
                         it.traffic.keepOwnOffsets();
@@ -128,7 +130,7 @@ class ReusedOffsetsTest {
     @ValueSource(booleans = {true, false})
     void afterAForcedSwitchOfSites(boolean commits) {
         MishapScenario.play(
-                new Plan(Layout.Kind.ASYNC_MASTER, 1, false, true, Deployment.LONG_LOG),
+                new Plan(Layout.Kind.ASYNC_MASTER, 1, MASTER_FLUSH, true, Deployment.LONG_LOG),
                 it -> {
                     if (!commits) {
                         it.traffic.keepOwnOffsets();

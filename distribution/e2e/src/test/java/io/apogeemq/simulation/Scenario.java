@@ -238,7 +238,7 @@ final class Scenario {
         for (int round = 0; round < 2 && Layout.hasDamage(time); round++) {
             recoverFromDamage();
         }
-        if (layout.isElected() && layout.isSyncFlush() && time.oneIn(4)) {
+        if (layout.isElected() && layout.flush().flushesFirst(true) && time.oneIn(4)) {
             hangDiskOfMaster();
         }
         finish();

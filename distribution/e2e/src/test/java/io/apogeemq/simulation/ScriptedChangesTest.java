@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Settings of three nodes change while machines come and go. After each script, every broker must have what was confirmed. */
 class ScriptedChangesTest {
-    private static final NodeScenario.Shape ONE_SET = new NodeScenario.Shape(3, 1, false);
+    private static final NodeScenario.Shape ONE_SET = new NodeScenario.Shape(3, 1, MASTER_FLUSH);
     private static final String RETENTION = "fileReservedTime";
 
     @Quick
@@ -192,6 +193,36 @@ class ScriptedChangesTest {
     }
 
     @Test
+    void aStoredFlushModeCanBeRemoved() {
+        NodeScenario.play(
+                ONE_SET,
+                it -> {
+                    requireSuccess(update(it, 1, "flushDiskType", "ASYNC_FLUSH"));
+                    restartEach(it);
+                    requireOnAll(it, "flushDiskType", "ASYNC_FLUSH");
+
+                    requireSuccess(
+                            it.cluster.run(
+                                    "updateBrokerConfig -c Cluster -k flushDiskType --unset"));
+                    it.pass(2);
+                    assertEquals(
+                            Collections.nCopies(3, Kind.RESTART_NEEDED),
+                            it.cluster.findings().stream().map(Finding::kind).toList());
+                    restartEach(it);
+
+                    requireOnAll(it, "flushDiskType", "");
+                });
+    }
+
+    private static void restartEach(NodeScenario it) {
+        for (int node = 3; node > 0; node--) {
+            it.pass(2);
+            stop(it, node);
+            becomeWhole(it);
+        }
+    }
+
+    @Test
     void theToolsListWhatWaitsForARestart() {
         NodeScenario.play(
                 ONE_SET,
@@ -258,7 +289,7 @@ class ScriptedChangesTest {
     @Test
     void doctorGivesAllSetsTheLongestRetention() {
         NodeScenario.play(
-                new NodeScenario.Shape(3, 2, false),
+                new NodeScenario.Shape(3, 2, MASTER_FLUSH),
                 it -> {
                     String other = it.cluster.plan.sets().get(1).address(node(it, 2).name());
                     requireSuccess(

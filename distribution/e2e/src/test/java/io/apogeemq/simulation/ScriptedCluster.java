@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
@@ -69,7 +71,7 @@ final class ScriptedCluster {
     }
 
     static void play(Layout.Kind kind, int brokers, Consumer<ScriptedCluster> script) {
-        play(new Layout(kind, brokers, 1, false, false, false), script);
+        play(new Layout(kind, brokers, 1, MASTER_FLUSH, false, false), script);
     }
 
     /** The script begins when the first broker is the master, and the others are in sync. */
@@ -132,7 +134,7 @@ final class ScriptedCluster {
 
     /** Starts a standby site with a master and a slave. */
     Site addStandby() {
-        var pair = new Layout(Layout.Kind.SYNC_MASTER, 2, 1, false, false, false);
+        var pair = new Layout(Layout.Kind.SYNC_MASTER, 2, 1, MASTER_FLUSH, false, false);
         String active = NameServer.HOST + ':' + NameServer.PORT;
         return new Site(time, network, pair, 2, List.of("standbyOf=" + active));
     }
@@ -193,6 +195,14 @@ final class ScriptedCluster {
         RemotingCommand response =
                 call(controller(), RemotingCommand.request(code, header)).orElseThrow();
         assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
+    }
+
+    /** As {@code electMaster} does. */
+    void elect(BrokerHost next) {
+        tellController(
+                RequestCode.CONTROLLER_ELECT_MASTER,
+                new ElectMasterRequestHeader(
+                        BrokerHost.CLUSTER, BrokerHost.NAME, brokers.indexOf(next) + 1, true));
     }
 
     // ---- clients

@@ -1,6 +1,9 @@
 package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +14,7 @@ class ScriptedFaultsTest {
     @Test
     void aFormerMasterKeepsALogThatItsSuccessorNeverReachedUntilTheOperatorActs() {
         Scenario.play(
-                new Layout(Layout.Kind.ASYNC_MASTER, 2, 1, true, true, false),
+                new Layout(Layout.Kind.ASYNC_MASTER, 2, 1, SYNC_FLUSH, true, false),
                 it -> {
                     BrokerHost master = it.promises.master();
                     BrokerHost slave = it.operator.slave();
@@ -35,7 +38,7 @@ class ScriptedFaultsTest {
     @Test
     void aSendWaitsForTheSlowDiskOfASlave() {
         Scenario.play(
-                new Layout(Layout.Kind.ELECTED, 2, 2, true, false, false),
+                new Layout(Layout.Kind.ELECTED, 2, 2, SYNC_FLUSH, false, false),
                 it -> {
                     BrokerHost slave = it.operator.slave();
 
@@ -49,7 +52,7 @@ class ScriptedFaultsTest {
     @Test
     void aFormerMasterShowsNobodyItsUnconfirmedTail() {
         Scenario.play(
-                new Layout(Layout.Kind.ELECTED, 2, 2, false, false, false),
+                new Layout(Layout.Kind.ELECTED, 2, 2, MASTER_FLUSH, false, false),
                 it -> {
                     BrokerHost master = it.promises.master();
                     BrokerHost slave = it.operator.slave();
@@ -71,7 +74,7 @@ class ScriptedFaultsTest {
     @Test
     void aSynchronousMasterFetchesWhatAPowerCutHasTaken() {
         Scenario.play(
-                new Layout(Layout.Kind.SYNC_MASTER, 2, 1, false, false, false),
+                new Layout(Layout.Kind.SYNC_MASTER, 2, 1, ASYNC_FLUSH, false, false),
                 it -> {
                     BrokerHost master = it.promises.master();
                     BrokerHost slave = it.operator.slave();

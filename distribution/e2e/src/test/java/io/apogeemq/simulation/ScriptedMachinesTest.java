@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,13 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Machines are added and removed while an application sends. {@link NodeScenario} checks the promises meanwhile and afterwards. */
 class ScriptedMachinesTest {
     private static final Path STORE = NodeHost.DATA.resolve("broker-a");
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 1, false);
-    private static final NodeScenario.Shape FOUR = new NodeScenario.Shape(4, 1, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 1, MASTER_FLUSH);
+    private static final NodeScenario.Shape FOUR = new NodeScenario.Shape(4, 1, MASTER_FLUSH);
 
     @Test
     void oneNodeBecomesThreeWhoseNewSetsHaveItsSettings() {
         play(
-                new NodeScenario.Shape(1, 1, false, true),
+                new NodeScenario.Shape(1, 1, MASTER_FLUSH, true),
                 it -> {
                     require(it.changes.raiseRetention());
                     require(it.changes.createUser());
@@ -73,7 +74,7 @@ class ScriptedMachinesTest {
     @Test
     void aMemberThatWaitsForADeadOneDoesNotHoldUpItsRemoval() {
         play(
-                new NodeScenario.Shape(5, 1, false),
+                new NodeScenario.Shape(5, 1, MASTER_FLUSH),
                 it -> {
                     require(it.machines.remove(2, 3));
                     while (layout(it).setsOn(NodeCluster.nameOf(2)).size() == 1) {
@@ -112,7 +113,7 @@ class ScriptedMachinesTest {
     @Test
     void theFirstFolderOfANodeThatHasGrownFoundsNoSecondCluster() {
         play(
-                new NodeScenario.Shape(1, 1, false),
+                new NodeScenario.Shape(1, 1, MASTER_FLUSH),
                 it -> {
                     require(it.machines.add(2, 3));
                     it.awaitPlan();
@@ -195,7 +196,7 @@ class ScriptedMachinesTest {
     @Test
     void aRestoredStoreIsBesideALongerLogAndAMemberIsGone() {
         play(
-                new NodeScenario.Shape(5, 3, false), // broker-c is on the last three
+                new NodeScenario.Shape(5, 3, MASTER_FLUSH), // broker-c is on the last three
                 it -> {
                     it.accidents.backUp();
                     it.machines.destroy(it.cluster.hosts.get(4));
@@ -220,7 +221,7 @@ class ScriptedMachinesTest {
     @Test
     void aSlowCommandNamesTheSetThatWasAddedMeanwhile() {
         NodeScenario.play(
-                new NodeScenario.Shape(3, 3, false),
+                new NodeScenario.Shape(3, 3, MASTER_FLUSH),
                 it -> {
                     String command = "updateSubGroup -c Cluster -g billing";
                     Terminal slow = it.cluster.start(command);

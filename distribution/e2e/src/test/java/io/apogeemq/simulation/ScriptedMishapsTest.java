@@ -5,6 +5,7 @@ import static io.apogeemq.simulation.Deployment.LONG_LOG;
 import static io.apogeemq.simulation.Deployment.SHORT_LOG;
 import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +28,7 @@ class ScriptedMishapsTest {
     @Test
     void aLogFileStaysUntilTheArchiveCanBeListed() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, SHORT_LOG),
                 it -> {
                     it.pass(10);
                     List<String> objects =
@@ -44,7 +45,7 @@ class ScriptedMishapsTest {
     @Test
     void newMessagesCanBeReadAfterTheNewestLogFileIsLost() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     long newest = it.fillLog(2);
                     it.pass(2); // the next file is made in advance
@@ -55,7 +56,7 @@ class ScriptedMishapsTest {
     @Test
     void aGroupGetsFromTheArchiveWhatTheLogHasLost() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     long second = it.fillLog(2);
@@ -67,7 +68,7 @@ class ScriptedMishapsTest {
     @Test
     void aLateGroupGetsFromTheArchiveWhatHasExpiredInTheLog() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, SHORT_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     long third = it.fillLog(3);
@@ -82,7 +83,7 @@ class ScriptedMishapsTest {
     @Test
     void doctorCountsTheTailThatAnAsynchronousFailoverSetsAside() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.pass(2);
                     it.mishaps.isolate(it.deployment.master(), 20 * Timeline.SECOND);
@@ -98,7 +99,7 @@ class ScriptedMishapsTest {
     @Test
     void aNewSlaveAndABackupPassAFileThatTheMasterHasLost() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     long second = it.fillLog(2);
                     it.fillLog(4);
@@ -113,7 +114,7 @@ class ScriptedMishapsTest {
     @Test
     void aRestoredSlaveKeepsWhatItsMasterHasLost() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     long second = it.fillLog(2);
                     it.pass(2);
@@ -128,7 +129,7 @@ class ScriptedMishapsTest {
     @Test
     void aSlaveWhoseLogHasNothingButDamageCopiesItAgain() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost slave = it.deployment.active().slaves().get(0);
                     it.pass(3);
@@ -141,7 +142,7 @@ class ScriptedMishapsTest {
     @Test
     void aMasterStartsAlthoughTheLogOfItsSlaveEndsInDamage() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     BrokerHost slave = it.deployment.active().slaves().get(0);
@@ -158,7 +159,7 @@ class ScriptedMishapsTest {
     @Test
     void aReplicaDoesNotTakeTheLossOfTheOnlyLogFileForRetention() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, true, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, true, LONG_LOG),
                 it -> {
                     it.pass(3);
                     it.mishaps.damage(it.deployment.master(), LOST_FILE, 0, 0, 0);
@@ -170,7 +171,7 @@ class ScriptedMishapsTest {
     @Test
     void anAsynchronousSlaveKeepsWhatAShortenedFileOfItsMasterLacks() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     long newest = it.fillLog(2);
                     it.pass(2);
@@ -187,7 +188,7 @@ class ScriptedMishapsTest {
     @Test
     void aSlaveKeepsAnOldestFileThatItsMasterCannotTake() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost slave = it.deployment.active().slaves().get(0);
                     long newest = it.fillLog(2);
@@ -200,7 +201,7 @@ class ScriptedMishapsTest {
     @Test
     void anAdoptionBringsBackWhatAnOlderStoreLacks() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.pass(4);
                     SimulatedDisk snapshot = it.deployment.master().disk().afterKill(0);
@@ -214,7 +215,7 @@ class ScriptedMishapsTest {
     @Test
     void aSiteThatRejoinsLateReportsAllThatItGivesUp() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, true, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, true, SHORT_LOG),
                 it -> {
                     it.pass(2);
                     BrokerHost old = it.deployment.master();
@@ -228,7 +229,7 @@ class ScriptedMishapsTest {
     @Test
     void aMasterBringsBackWhatWasDamagedWithTheRecordOfItsUpload() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
@@ -246,7 +247,7 @@ class ScriptedMishapsTest {
     @Test
     void onlyAnOperatorAppendsOldMessagesToAFifoTopic() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     assertTrue(
                             it.deployment.run(
@@ -272,7 +273,7 @@ class ScriptedMishapsTest {
     @ValueSource(booleans = {false, true})
     void aVanishedObjectCostsNoLaterMessageThatIsDamagedInTheLog(boolean losesQueues) {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     long second = it.fillLog(2);
@@ -291,7 +292,7 @@ class ScriptedMishapsTest {
     @Test
     void theLogReplacesTheLostTableOfAQuietArchive() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, SHORT_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     it.pass(3);
@@ -307,7 +308,7 @@ class ScriptedMishapsTest {
     @Test
     void aTopicIsStillArchivedWhenOnlyItsObjectsKnowItsRetention() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, SHORT_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     it.pass(6);
@@ -341,7 +342,7 @@ class ScriptedMishapsTest {
     @EnumSource(names = {"LOST_FILE", "SHORTENED_FILE"})
     void anAsynchronousSlaveKeepsAFileFromTheMiddleOfItsMastersLog(DamagedLogs.Kind kind) {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     long second = it.fillLog(2);
                     long third = it.fillLog(3);
@@ -356,7 +357,7 @@ class ScriptedMishapsTest {
     @Test
     void anAsynchronousSlaveKeepsWhatItsMasterTakesForATornEnd() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.traffic.stop();
                     sendPlain(it, 1);
@@ -377,7 +378,7 @@ class ScriptedMishapsTest {
     void aConsumerLearnsOfReusedOffsetsAfterAnotherStartOrAFailover(
             boolean failsOver, boolean keepsOwnOffsets) {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     if (keepsOwnOffsets) {
                         it.traffic.keepOwnOffsets();
@@ -395,7 +396,7 @@ class ScriptedMishapsTest {
     @CsvSource({"false", "true"})
     void aSlaveTellsAConsumerOfReusedOffsetsToo(boolean keepsOwnOffsets) {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     if (keepsOwnOffsets) {
                         it.traffic.keepOwnOffsets();
@@ -430,7 +431,7 @@ class ScriptedMishapsTest {
     @Test
     void aNewSlavePassesSeveralFilesWithoutAnIntactRecord() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     long second = it.fillLog(2);
                     it.fillLog(4);
@@ -448,7 +449,7 @@ class ScriptedMishapsTest {
     @Test
     void aCorrectionOfTheClockThatOvershootsMakesNothingExpireAtTheNextMaster() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     for (Duration error :
@@ -463,7 +464,7 @@ class ScriptedMishapsTest {
     @Test
     void aMasterRepairsItsLogFromASlaveAtTheOtherSite() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 2, false, true, LONG_LOG),
+                new Plan(ASYNC_MASTER, 2, MASTER_FLUSH, true, LONG_LOG),
                 it -> {
                     it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
                     long second = it.fillLog(2);
@@ -482,7 +483,7 @@ class ScriptedMishapsTest {
     @Test
     void doctorCountsWhatAQuietTopicHasLostBeforeItWasArchived() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.traffic.stop();
                     it.pass(5);
@@ -500,7 +501,7 @@ class ScriptedMishapsTest {
     @Test
     void doctorCountsDamageOnBothSidesOfTheCheckpoint() {
         MishapScenario.play(
-                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                new Plan(ASYNC_MASTER, 1, MASTER_FLUSH, false, LONG_LOG),
                 it -> {
                     it.traffic.stop();
                     sendPlain(it, 10);

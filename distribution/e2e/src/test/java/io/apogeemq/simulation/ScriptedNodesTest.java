@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -20,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accidents of three nodes, as operators have them. After each, {@link NodeScenario} checks that all can be read. */
 class ScriptedNodesTest {
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
-    private static final NodeScenario.Shape ONE_SET = new NodeScenario.Shape(3, 1, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, MASTER_FLUSH);
+    private static final NodeScenario.Shape ONE_SET = new NodeScenario.Shape(3, 1, MASTER_FLUSH);
 
     @Test
     void nodesWithoutTheirVolumesWaitAndSayWhy() {
@@ -199,7 +201,7 @@ class ScriptedNodesTest {
     @Test
     void whatAPowerCutOfAllHasLeftBehindAHoleIsSalvaged() {
         NodeScenario.play(
-                ONE_SET,
+                new NodeScenario.Shape(3, 1, ASYNC_FLUSH),
                 it -> {
                     send(it);
                     assertEquals(5, it.ledger.send(5));

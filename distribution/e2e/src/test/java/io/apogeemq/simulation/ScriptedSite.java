@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,7 +51,7 @@ final class ScriptedSite implements AutoCloseable {
     static final String FILLER = "Large";
 
     private static final Layout ALONE =
-            new Layout(Layout.Kind.ASYNC_MASTER, 1, 0, false, false, false);
+            new Layout(Layout.Kind.ASYNC_MASTER, 1, 0, MASTER_FLUSH, false, false);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Set<Integer> STORED =
             Set.of(

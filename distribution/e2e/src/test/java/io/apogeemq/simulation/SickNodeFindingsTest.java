@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,14 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code doctor} says about nodes that it reaches, while they don't reach each other. */
 class SickNodeFindingsTest {
-    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, MASTER_FLUSH);
 
     @GateOnly
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void aCutOffNodeIsOneFindingWithOrWithoutAController(int last) {
         NodeScenario.play(
-                new NodeScenario.Shape(last, 3, false),
+                new NodeScenario.Shape(last, 3, MASTER_FLUSH),
                 it -> {
                     it.cluster.controllers.startHeartbeats();
                     for (int node : List.of(1, last)) {
@@ -59,7 +60,7 @@ class SickNodeFindingsTest {
     @Test
     void aDeadNodeIsReportedBesideABrokenLink() {
         NodeScenario.play(
-                new NodeScenario.Shape(5, 3, false),
+                new NodeScenario.Shape(5, 3, MASTER_FLUSH),
                 it -> {
                     it.cluster.controllers.startHeartbeats();
                     it.cluster.hosts.get(4).kill();
@@ -103,7 +104,7 @@ class SickNodeFindingsTest {
     @Test
     void aNodeThatAnswersLateIsSlowAndNotDown() {
         NodeScenario.play(
-                new NodeScenario.Shape(1, 1, false),
+                new NodeScenario.Shape(1, 1, MASTER_FLUSH),
                 it -> {
                     it.cluster.network.cut(NodeCluster.nameOf(1), "127.0.4.3", 4 * Timeline.SECOND);
 

@@ -51,6 +51,22 @@ class SickNodesTest {
     }
 
     @Test
+    void aMasterWhoseFlushesAreSlowHandsOver() {
+        play(it -> it.endure(new NodeSickness(Fault.SLOW_FLUSH, 150, BOTH, false), 5));
+    }
+
+    @Test
+    void noLeadMovesIfAllDisksTakeHalfASecondToFlush() {
+        play(
+                it -> {
+                    it.cluster.hosts.forEach(
+                            host -> host.pace().slowDown(500 * Timeline.MILLISECOND, true));
+                    it.requireService(CRAWLING_MILLIS, 45);
+                    it.requireSteady(0);
+                });
+    }
+
+    @Test
     void aNodeStutters() {
         play(it -> it.endure(new NodeSickness(Fault.STUTTER, 1500, BOTH, false), 5));
     }

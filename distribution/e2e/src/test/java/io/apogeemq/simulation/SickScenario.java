@@ -1,11 +1,15 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
+
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.simulation.NodeSickness.Direction;
 import io.apogeemq.simulation.NodeSickness.Fault;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,22 +62,26 @@ final class SickScenario {
     static long play(long seed, boolean isPrinted) {
         Timeline time = new Timeline(seed);
         NodeSickness sickness = NodeSickness.draw(time);
-        boolean isSyncFlush = sickness.fault() == Fault.HUNG_FLUSH || time.oneIn(3);
+        FlushMode flush = time.oneIn(3) ? SYNC_FLUSH : MASTER_FLUSH;
         int seconds = time.oneIn(5) ? 75 : 30;
-        play(time, isSyncFlush, isPrinted, it -> it.endure(sickness, seconds));
+        play(time, flush, isPrinted, it -> it.endure(sickness, seconds));
         return time.fingerprint();
     }
 
     /** Plays a script. The seed chooses the nodes and the latencies, and an even one has {@code SYNC_FLUSH}. */
     static void play(long seed, Consumer<SickScenario> script) {
-        play(new Timeline(seed), seed % 2 == 0, Long.getLong("crash.seed") != null, script);
+        play(
+                new Timeline(seed),
+                seed % 2 == 0 ? SYNC_FLUSH : MASTER_FLUSH,
+                Long.getLong("crash.seed") != null,
+                script);
     }
 
     private static void play(
-            Timeline time, boolean isSyncFlush, boolean isPrinted, Consumer<SickScenario> script) {
+            Timeline time, FlushMode flush, boolean isPrinted, Consumer<SickScenario> script) {
         NodeScenario.play(
                 time,
-                new NodeScenario.Shape(3, 3, isSyncFlush),
+                new NodeScenario.Shape(3, 3, flush),
                 isPrinted,
                 nodes -> new SickScenario(nodes).judge(script));
     }
@@ -157,6 +165,7 @@ final class SickScenario {
             case HUNG_DISK -> victim.pace().slowDown(FOR_GOOD, false);
             case HUNG_FLUSH -> victim.pace().slowDown(FOR_GOOD, true);
             case SLOW_DISK -> victim.pace().slowDown(sickness.nanos(), false);
+            case SLOW_FLUSH -> victim.pace().slowDown(sickness.nanos(), true);
             case CUT_OFF -> onLinks(direction, this::cut, peer.name(), third.name());
             case BROKEN_LINK -> onLinks(direction, this::cut, peer.name());
             case DELAY -> degrade(direction, new Network.Quality(sickness.nanos(), 0, 0));

@@ -28,7 +28,7 @@ final class SimulatedThread {
     }
 
     boolean isFlush() {
-        return name.endsWith("/flush");
+        return name.equals("flush") || name.endsWith("/flush");
     }
 
     /** Adds one operation to what it waits for. */

@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static io.apogeemq.simulation.Timeline.MILLISECOND;
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Orderly groups go on while the slaves take seconds to confirm, and no failover gives a lock two holders. */
 class SlowConfirmationsTest {
-    private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
+    private static final Layout THREE =
+            new Layout(Layout.Kind.ELECTED, 3, 2, MASTER_FLUSH, false, false);
     private static final List<MessageQueue> QUEUE =
             List.of(new MessageQueue(Producers.TOPIC, BrokerHost.NAME, 0));
 
@@ -137,6 +139,54 @@ class SlowConfirmationsTest {
                     assertFalse(locks("member1"), "two holders");
                     assertTrue(
                             cluster.time.now() - granted < 57 * SECOND, "it was too late to tell");
+                });
+    }
+
+    /** No io thread and no deadline may wait for a disk because of the scheduler. */
+    @Test
+    void theSchedulerTouchesNoFile() {
+        play(
+                () -> {
+                    cluster.send(master, 1);
+                    cluster.brokers.forEach(it -> it.disk().meter().start());
+                    beSlowUntilALockComesInTime();
+                    cluster.pass(10);
+                    slowDown(0);
+                    cluster.pass(700); // the rarest periodic task has had a turn
+
+                    for (BrokerHost broker : cluster.brokers) {
+                        assertEquals(
+                                List.of(),
+                                broker.disk().meter().counts().keySet().stream()
+                                        .filter(it -> it.thread().equals("scheduler"))
+                                        .toList());
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void locksComeInTimeWhileTheMastersFlushesAreSlow(int brokers) {
+        ScriptedCluster.play(
+                Layout.Kind.ELECTED,
+                brokers,
+                started -> {
+                    cluster = started;
+                    master = cluster.leader();
+                    cluster.createTopic(master);
+                    for (BrokerHost broker : cluster.brokers) {
+                        var pace = new DiskPace(cluster.time);
+                        pace.govern(broker.disk(), broker.process());
+                        pace.slowDown(1200 * MILLISECOND, true);
+                    }
+                    assertFalse(locks("member0"), "it is not slow");
+                    cluster.pass(6);
+
+                    for (int renewal = 0; renewal < 5; renewal++) {
+                        assertTrue(locks("member0"));
+                        cluster.pass(20);
+                    }
+                    assertEquals(1, cluster.group().epoch());
                 });
     }
 

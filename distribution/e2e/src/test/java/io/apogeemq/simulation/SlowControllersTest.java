@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +20,7 @@ class SlowControllersTest {
     void itStaysAlsoIfItsSettingsDoNotNameTheLeadingController() {
         String named = ControllerGroup.HOSTS.get(0) + ":9878";
         ScriptedCluster.play(
-                new Layout(Layout.Kind.ELECTED, 3, 1, false, false, false),
+                new Layout(Layout.Kind.ELECTED, 3, 1, MASTER_FLUSH, false, false),
                 brokers -> brokers.forEach(it -> it.addSetting("controllerAddr=" + named)),
                 cluster -> {
                     while (cluster.controller().equals(named)) {

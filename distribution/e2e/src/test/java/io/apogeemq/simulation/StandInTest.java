@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -179,7 +180,7 @@ class StandInTest {
 
     private void play(int sets, Runnable script) {
         NodeScenario.play(
-                new NodeScenario.Shape(3, sets, false),
+                new NodeScenario.Shape(3, sets, MASTER_FLUSH),
                 it -> {
                     nodes = it;
                     client = it.cluster.client();

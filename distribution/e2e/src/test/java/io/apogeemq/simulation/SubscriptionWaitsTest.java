@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How long messages wait for the member that wants them, in virtual time. */
 class SubscriptionWaitsTest {
     private static final Layout ALONE =
-            new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, false, false, false);
+            new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, MASTER_FLUSH, false, false);
 
     private ScriptedCluster cluster;
     private BrokerHost master;

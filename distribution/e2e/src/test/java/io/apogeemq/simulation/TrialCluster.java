@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
@@ -53,7 +54,7 @@ final class TrialCluster {
                 new Deployment.Plan(
                         isPair ? Layout.Kind.ELECTED : Layout.Kind.ASYNC_MASTER,
                         isPair ? 2 : 1,
-                        false,
+                        MASTER_FLUSH,
                         false,
                         LOG_RETENTION);
         try (var deployment = new Deployment(time, plan)) {

@@ -7,6 +7,8 @@ import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.Layout.Kind.ELECTED;
 import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.ASYNC_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +26,7 @@ class UnnotedConfirmationsTest {
     @Test
     void membersRepairEachOthersZeroedPages() {
         MishapScenario.play(
-                new Plan(ELECTED, 2, true, false, LONG_LOG),
+                new Plan(ELECTED, 2, SYNC_FLUSH, false, LONG_LOG),
                 it -> {
                     int at = sendBehindCheckpoint(it, 0);
                     for (BrokerHost broker : it.deployment.brokers()) {
@@ -39,18 +41,18 @@ class UnnotedConfirmationsTest {
 
     @Test
     void membersKeepWhatFollowsAPageThatAllHaveLost() {
-        zeroTheSamePage(new Plan(SYNC_MASTER, 2, true, false, LONG_LOG), SECOND / 10);
+        zeroTheSamePage(new Plan(SYNC_MASTER, 2, SYNC_FLUSH, false, LONG_LOG), SECOND / 10);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"ELECTED", "SYNC_MASTER", "ASYNC_MASTER"})
     void membersKeepEvenTheirLastSecond(Layout.Kind kind) {
-        zeroTheSamePage(new Plan(kind, 2, true, false, LONG_LOG), 0);
+        zeroTheSamePage(new Plan(kind, 2, SYNC_FLUSH, false, LONG_LOG), 0);
     }
 
     @Test
     void aSingleBrokerReportsAZeroedPage() {
-        zeroTheSamePage(new Plan(ASYNC_MASTER, 1, true, false, LONG_LOG), SECOND / 10);
+        zeroTheSamePage(new Plan(ASYNC_MASTER, 1, SYNC_FLUSH, false, LONG_LOG), SECOND / 10);
     }
 
     private static void zeroTheSamePage(Plan plan, long pauseNanos) {
@@ -68,7 +70,7 @@ class UnnotedConfirmationsTest {
     @Test
     void aSynchronousSlaveKeepsTheEndThatItsMasterHasLost() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, true, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, SYNC_FLUSH, false, LONG_LOG),
                 it -> {
                     int at = sendBehindCheckpoint(it, 0);
                     cutPower(it.deployment.active().slaves().get(0), 40);
@@ -79,7 +81,7 @@ class UnnotedConfirmationsTest {
     @Test
     void aSynchronousSlaveKeepsAnEndThatIsDamagedAtItsMaster() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, true, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, SYNC_FLUSH, false, LONG_LOG),
                 it -> {
                     int at = sendBehindCheckpoint(it, 0);
                     cutPower(it.deployment.active().slaves().get(0), 80);
@@ -93,7 +95,7 @@ class UnnotedConfirmationsTest {
     @Test
     void aSynchronousMasterWaitsForItsSlaveSinceATornEndMayBeDamage() {
         MishapScenario.play(
-                new Plan(SYNC_MASTER, 2, true, false, LONG_LOG),
+                new Plan(SYNC_MASTER, 2, SYNC_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     sendBehindCheckpoint(it, 0);
@@ -112,7 +114,7 @@ class UnnotedConfirmationsTest {
     @EnumSource(names = {"SYNC_MASTER", "ASYNC_MASTER"})
     void doctorCountsAllThatIsSetAsideBehindAHole(Layout.Kind kind) {
         MishapScenario.play(
-                new Plan(kind, 2, false, false, LONG_LOG),
+                new Plan(kind, 2, ASYNC_FLUSH, false, LONG_LOG),
                 it -> {
                     BrokerHost master = it.deployment.master();
                     BrokerHost slave = it.deployment.active().slaves().get(0);

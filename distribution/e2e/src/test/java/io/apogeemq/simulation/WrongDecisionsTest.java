@@ -2,6 +2,8 @@ package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static io.apogeemq.simulation.Timeline.SECOND;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
+import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +20,7 @@ import io.apogeemq.remoting.protocol.salvage.SalvageList;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +44,10 @@ class WrongDecisionsTest {
     }
 
     private void playSeed(long seed) {
-        Scenario.play(layout(true), seed, Scenario::misleadControllers);
+        Scenario.play(
+                layout(seed % 2 == 0 ? SYNC_FLUSH : MASTER_FLUSH),
+                seed,
+                Scenario::misleadControllers);
     }
 
     @Test
@@ -123,6 +129,30 @@ class WrongDecisionsTest {
                 });
     }
 
+    /** The second has the last message, but never hears that it was confirmed. It meets the wrong master before the first does. */
+    @Test
+    void aSlaveWhoseMarkLagsLetsTheLogsDecide() {
+        play(
+                () -> {
+                    cluster.send(first, 14);
+                    int before = cluster.controllers.decisions();
+                    cluster.separate(third, List.of(first.ip(), second.ip()), FOR_GOOD);
+                    cluster.await("it is out of sync", () -> cluster.group().inSync().size() == 2);
+                    cluster.pass(1);
+                    assertTrue(cluster.trySend(first).isPresent());
+                    first.cutPower(FOR_GOOD);
+                    cluster.separate(second, List.of(first.ip()), FOR_GOOD);
+                    cluster.separate(second, ControllerGroup.HOSTS, FOR_GOOD);
+                    cluster.controllers.forget(cluster.controllers.decisions() - before);
+                    cluster.await("the third is elected", () -> cluster.isElected(third));
+                    cluster.pass(4);
+
+                    reconnect(second);
+
+                    requireCorrected();
+                });
+    }
+
     @Test
     void twoHistoriesStopNoSend() {
         play(
@@ -186,13 +216,13 @@ class WrongDecisionsTest {
                 });
     }
 
-    private static Layout layout(boolean isSyncFlush) {
-        return new Layout(Layout.Kind.ELECTED, 3, 2, isSyncFlush, false, false);
+    private static Layout layout(FlushMode flush) {
+        return new Layout(Layout.Kind.ELECTED, 3, 2, flush, false, false);
     }
 
     private void play(Runnable script) {
         ScriptedCluster.play(
-                layout(false),
+                layout(MASTER_FLUSH),
                 it -> {
                     cluster = it;
                     first = it.brokers.get(0);

@@ -65,7 +65,9 @@ final class ZoneScenario {
 
     static void play(long seed, Outage outage, boolean isPrinted) {
         Timeline time = new Timeline(seed);
-        var shape = new NodeScenario.Shape(outage.nodes, outage.nodes, time.oneIn(3), false, true);
+        var shape =
+                new NodeScenario.Shape(
+                        outage.nodes, outage.nodes, Layout.drawFlush(time), false, true);
         NodeScenario.play(time, shape, isPrinted, it -> new ZoneScenario(it, outage).judge());
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A file system in an image of its own, whose writes can hang. It is mounted in a private namespace,
+ * A file system in an image of its own, whose writes can hang or be lost. It is mounted in a private namespace,
  * and only the process that has mounted it freezes it. That holder ends with its standard input, even
  * if the test is killed. It then thaws the disk, copies {@code logs} beside it, and unmounts it.
  *
@@ -29,9 +29,16 @@ final class LoopDisk implements AutoCloseable {
             mountpoint -q "$0"
             fsfreeze --freeze "$0"
             fsfreeze --unfreeze "$0"
+            device=$(findmnt --noheadings --output SOURCE "$0")
+            exec 9<"$device" # keeps it while it is not mounted
             echo $$
             while read -r order; do
-                fsfreeze "--$order" "$0"
+                case $order in
+                    # EXT4_IOC_SHUTDOWN, without a flush of the journal or of any data
+                    shutdown) perl -e 'open(my $f, "<", shift); ioctl($f, 0x8004587d, my $how = pack("L", 2)) or die $!' "$0" ;;
+                    mount) umount "$0"; mount -o noinit_itable "$device" "$0" ;;
+                    *) fsfreeze "--$order" "$0" ;;
+                esac
                 echo "$order"
             done
             """;
@@ -81,6 +88,16 @@ final class LoopDisk implements AutoCloseable {
 
     void thaw() {
         order("unfreeze");
+    }
+
+    /** As a power cut does, it loses all that is not flushed. */
+    void shutDown() {
+        order("shutdown");
+    }
+
+    /** Call when no process uses it any more. */
+    void mountAgain() {
+        order("mount");
     }
 
     private void order(String order) {
