@@ -96,7 +96,7 @@ record Scenario(
                 load.description(),
                 entrant(load, new ReplicaSet(Product.APOGEEMQ, 1, ""), Library.APACHE),
                 entrant(load, new ReplicaSet(Product.APACHE, 1, ""), Library.APACHE),
-                Optional.of(entrant(load, new KafkaCluster(1), Library.KAFKA_EAGER)),
+                Optional.of(entrant(load, new KafkaCluster(1, ""), Library.KAFKA_EAGER)),
                 Optional.empty(),
                 new Plan(Set.of(Pace.REGULAR), true),
                 Optional.of(round));

@@ -28,6 +28,7 @@ import java.util.OptionalInt;
 /** Everything that can be compared. The manual quotes figures by these names. */
 final class Scenarios {
     private static final int KIB = 1024;
+    private static final String ALL_FLUSH = "flushDiskType=SYNC_FLUSH";
 
     private Scenarios() {}
 
@@ -71,7 +72,7 @@ final class Scenarios {
                         "sync-flush",
                         new Frames("produce", 128, UNLIMITED),
                         Library.FRAMES,
-                        "flushDiskType=SYNC_FLUSH"),
+                        ALL_FLUSH),
                 Scenario.ofStarts("start"),
                 Scenario.besideBoth("few-topics", busy(3, rate), Duration.ofMinutes(1)),
                 // Our broker flushes each queue within 512 MiB of log.
@@ -80,9 +81,23 @@ final class Scenarios {
                 besideKafka("kafka-packed", new Backlog(Kind.PACKED, Bodies.SMALL)),
                 besideKafka("kafka-zstd", new Backlog(Kind.ZSTD, Bodies.ACCESS_LOG)),
                 replicated(
-                        "replicas-apache", new ReplicaSet(Product.APACHE, 3, ""), Library.APACHE),
-                replicated("replicas-kafka", new KafkaCluster(3), Library.KAFKA_EAGER),
-                replicated("replicas-nats", new NatsCluster(), Library.NATS));
+                        "replicas-apache",
+                        "",
+                        new ReplicaSet(Product.APACHE, 3, ""),
+                        Library.APACHE),
+                replicated("replicas-kafka", "", new KafkaCluster(3, ""), Library.KAFKA_EAGER),
+                replicated("replicas-nats", "", new NatsCluster("2m"), Library.NATS),
+                replicated(
+                        "flushed-apache",
+                        ALL_FLUSH,
+                        new ReplicaSet(Product.APACHE, 3, ALL_FLUSH),
+                        Library.APACHE),
+                replicated(
+                        "flushed-kafka",
+                        ALL_FLUSH,
+                        new KafkaCluster(3, "log.flush.interval.messages=1"),
+                        Library.KAFKA_EAGER),
+                replicated("flushed-nats", ALL_FLUSH, new NatsCluster("always"), Library.NATS));
     }
 
     private static Load production(int rate) {
@@ -125,15 +140,15 @@ final class Scenarios {
         return Scenario.withOwnClients(
                 name,
                 load,
-                new ReplicaSet(Product.APOGEEMQ, 1, ""),
-                new KafkaCluster(1),
+                new ReplicaSet(Product.APOGEEMQ, 1, "flushDiskType=ASYNC_FLUSH"),
+                new KafkaCluster(1, ""),
                 Library.KAFKA);
     }
 
     /** One queue gives every system its largest batches. */
-    private static Scenario replicated(String name, Servers rival, Library theirs) {
+    private static Scenario replicated(String name, String ours, Servers rival, Library theirs) {
         return Scenario.withOwnClients(
-                        name, peak(1, 64), new ReplicaSet(Product.APOGEEMQ, 3, ""), rival, theirs)
+                        name, peak(1, 64), new ReplicaSet(Product.APOGEEMQ, 3, ours), rival, theirs)
                 .ofClusters();
     }
 }

@@ -47,7 +47,7 @@ record OnOneBroker(CatchUp bench) {
         }
         if (settings.hasUsualRival()) {
             sides.add(start("Apache", settings.ours(), new ReplicaSet(Product.APACHE, 1, "")));
-            sides.add(start("Kafka", settings.ours(), new KafkaCluster(1)));
+            sides.add(start("Kafka", settings.ours(), new KafkaCluster(1, "")));
         }
         for (FilledServers side : sides) {
             side.connectSenders();

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 
 /** Nodes of Kafka that are both broker and controller. Each has a replica of every partition. */
-public record KafkaCluster(int nodes) implements Servers {
+public record KafkaCluster(int nodes, String settings) implements Servers {
     private static final int TOPICS_AT_ONCE = 250;
 
     /** From "Java Version" in Kafka's manual, whose heap of 6 GiB is for a machine of its own. */
@@ -30,7 +30,8 @@ public record KafkaCluster(int nodes) implements Servers {
                 "Kafka "
                         + Build.version(classPath, "kafka_2.13")
                         + ": "
-                        + (nodes == 1 ? "one broker" : nodes + " brokers with controllers");
+                        + (nodes == 1 ? "one broker" : nodes + " brokers with controllers")
+                        + (" " + settings).stripTrailing();
         String clusterId = Uuid.randomUuid().toString();
         List<Long> pids = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
@@ -83,6 +84,7 @@ public record KafkaCluster(int nodes) implements Servers {
                 offsets.topic.replication.factor=%d
                 offsets.topic.num.partitions=1
                 group.initial.rebalance.delay.ms=0
+                %s
                 """
                 .formatted(
                         node,
@@ -94,7 +96,8 @@ public record KafkaCluster(int nodes) implements Servers {
                         site.address(Port.CONTROLLER, node),
                         site.path("store" + node),
                         nodes / 2 + 1,
-                        nodes);
+                        nodes,
+                        settings);
     }
 
     private boolean isWhole(String servers, List<String> topics) throws Exception {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /** Three of the {@code nats-server} on the path, with one stream in files. Each is named after its port. */
-public record NatsCluster() implements Servers {
+public record NatsCluster(String syncInterval) implements Servers {
     private static final int NODES = 3;
 
     @Override
@@ -34,14 +34,15 @@ public record NatsCluster() implements Servers {
                     """
                 server_name: "%1$d"
                 listen: 127.0.0.1:%1$d
-                jetstream { store_dir: "%2$s" }
+                jetstream { store_dir: "%2$s", sync_interval: "%5$s" }
                 cluster { name: compare, listen: %3$s, routes: [%4$s] }
                 """
                             .formatted(
                                     site.port(Port.BROKER, node),
                                     site.path(name),
                                     site.address(Port.CONTROLLER, node),
-                                    routes);
+                                    routes,
+                                    syncInterval);
             pids.add(
                     site.start(
                             name,
@@ -58,7 +59,9 @@ public record NatsCluster() implements Servers {
         // The clients of another server than the leader would need a further hop.
         Endpoints leader = Endpoints.plain("127.0.0.1:" + provide(site, stream).getLeader());
         return new Running(
-                version + ": three servers with JetStream, which answers when two have a message",
+                version
+                        + ": three servers with JetStream, which answers when two have a message; sync_interval "
+                        + syncInterval,
                 leader,
                 pids,
                 isWhole);
