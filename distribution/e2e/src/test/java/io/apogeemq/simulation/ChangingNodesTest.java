@@ -68,8 +68,6 @@ class ChangingNodesTest {
                     String stale = it.cluster.plan.nameServers();
                     ClusterSurvey console = it.cluster.survey(stale);
                     BrokerDirectory.read(console);
-                    it.pass(30); // a controller that has just started is not ready while the lead
-                    // moves
 
                     assertTrue(it.machines.remove(1).hasSucceeded());
                     assertEquals(Set.of(), alarmsUntilWhole(it));

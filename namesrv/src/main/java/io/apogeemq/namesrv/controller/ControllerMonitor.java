@@ -54,7 +54,7 @@ final class ControllerMonitor {
             return Health.ready("controller " + config.selfId() + ", leader " + leader.get());
         }
         String state = "controller " + config.selfId() + " knows no leader";
-        return clock.nanoTime() - startNanos < LEADER_WAIT.toNanos()
+        return !elections.hasKnownLeader() && clock.nanoTime() - startNanos < LEADER_WAIT.toNanos()
                 ? Health.notReady(state + " yet")
                 : Health.ready(state + "; members: " + raft.members());
     }

@@ -86,6 +86,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     private volatile long readUntilNanos; // see turn; written by: controller
     private volatile boolean hasFailed; // written by: controller
+    private volatile boolean hasKnownLeader; // written by: controller
     private volatile long leadingSinceNanos; // written by: Ratis' threads
 
     // confined to the controller thread
@@ -123,6 +124,10 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     /** Whether an error has ended the thread that replaces failed masters. */
     boolean hasFailed() {
         return hasFailed;
+    }
+
+    boolean hasKnownLeader() {
+        return hasKnownLeader;
     }
 
     Outcomes outcomes(String brokerName) {
@@ -182,6 +187,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
      * due, so a stall after it replaces nobody.
      */
     private long turn() {
+        hasKnownLeader = hasKnownLeader || raft.leaderId().isPresent();
         long now = clock.nanoTime();
         if (!isCatchingUp && now - dueNanos > SCAN_NANOS) {
             isCatchingUp = true;
