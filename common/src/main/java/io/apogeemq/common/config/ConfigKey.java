@@ -47,7 +47,7 @@ public final class ConfigKey {
         this.isReloadable = from.isReloadable;
         this.isSecret = from.isSecret;
         this.isLenient = from.isLenient;
-        if (hasEffect && !defaultText.isEmpty()) {
+        if (hasEffect && !(defaultText.isEmpty() && mayBeEmpty())) {
             problemWith(defaultText)
                     .ifPresent(
                             problem -> {
@@ -247,6 +247,13 @@ public final class ConfigKey {
         }
         long plain = plainUnit.convert(value.get());
         return plain >= min && plain <= max;
+    }
+
+    private boolean mayBeEmpty() {
+        return switch (type) {
+            case STRING, PATH, ADDRESSES, ENUM -> true;
+            default -> false;
+        };
     }
 
     private String expected() {

@@ -100,16 +100,21 @@ class DemotionTest {
 
                         cluster.pass(4);
                         cluster.awaitMessages(old, 4 * term);
-                        assertEquals(
-                                0,
-                                old.disk().meter().count(Work.BYTES_READ, "queues"),
-                                "reopenings");
+                        assertFalse(hasReopened(old));
                         for (Class<?> part : List.of(FeatureHost.class, StateJournal.class)) {
                             List<String> paths = Reachable.pathsTo(part, old.server());
                             assertEquals(1, paths.size(), paths::toString);
                         }
                     }
+                    master.stop(Timeline.SECOND);
+                    cluster.pass(20);
+                    assertTrue(hasReopened(master), "a restart is noticed");
                 });
+    }
+
+    /** Only the opening of a store reads its registry of queues. */
+    private static boolean hasReopened(BrokerHost broker) {
+        return broker.disk().meter().count(Work.BYTES_READ, "queues") > 0;
     }
 
     @Test

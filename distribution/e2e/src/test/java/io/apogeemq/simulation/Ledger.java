@@ -1,7 +1,5 @@
 package io.apogeemq.simulation;
 
-import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
-
 import io.apogeemq.simulation.Deployment.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,9 +68,10 @@ final class Ledger {
                 confirmed.stream().map(Message::name).filter(gone::contains).toList());
     }
 
-    /** Whoever sets {@code ASYNC_FLUSH} accepts that a power cut ends the log at its first hole, except on a {@code SYNC_MASTER}. */
+    /** A power cut may end a log at its first hole if its broker does not flush first, except on a {@code SYNC_MASTER}. */
     void cutPower(BrokerHost broker, long downNanos) {
         List<String> before = copies.inLog(broker);
+        boolean isMaster = deployment.sites.stream().anyMatch(it -> it.master() == broker);
         blame(() -> broker.cutPower(downNanos));
         boolean isSyncMaster =
                 deployment.sites.stream()
@@ -80,7 +79,7 @@ final class Ledger {
                                 it ->
                                         it.master() == broker
                                                 && it.layout.kind() == Layout.Kind.SYNC_MASTER);
-        if (deployment.plan.flush() != SYNC_FLUSH && !isSyncMaster) {
+        if (!deployment.plan.flush().flushesFirst(isMaster) && !isSyncMaster) {
             mayBeSetAside.addAll(before);
         }
     }
