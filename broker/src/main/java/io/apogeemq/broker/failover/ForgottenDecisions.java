@@ -27,6 +27,7 @@ final class ForgottenDecisions {
     /** A rightful master has joined the set and was then elected, which makes two changes of the set. */
     void note(ControllerAnswer now) {
         if (latest != null
+                && (doubt == null || doubt.epoch != now.master().masterEpoch())
                 && now.master().reason().isClean()
                 && !latest.inSync().syncStateSet().contains(now.master().masterBrokerId())
                 && now.inSync().syncStateSetEpoch() < latest.inSync().syncStateSetEpoch() + 2) {

@@ -2,11 +2,11 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.replica.ConfirmedFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,6 +53,7 @@ final class ReplicaConnection implements AutoCloseable {
     private final CopyPace pace; // confined to the sender
     private final Consumer<ReplicaConnection> onClose;
     private final ConfirmDeadline confirmDeadline; // guarded by sendLock
+    private final ConfirmedNote confirmedNote = new ConfirmedNote();
     private final Loop reports;
     private final Loop sender;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -179,14 +180,21 @@ final class ReplicaConnection implements AutoCloseable {
 
     /** If the slave was faster than this disk, no further report may come. */
     private void noteConfirmed(long reported) {
-        ConfirmedFile file = store.replicaLog().knownConfirmed();
         if (store.persistedOffset() < reported) {
-            store.confirmed()
-                    .reach(reported)
-                    .thenRun(() -> file.advance(Math.min(reported, confirmed())));
+            store.confirmed().onReached(reported, confirmedNote);
         } else {
-            file.advance(Math.min(reported, confirmed()));
+            confirmedNote.reached();
         }
+    }
+
+    private final class ConfirmedNote implements OffsetWatermark.Waiter {
+        @Override
+        public void reached() {
+            store.replicaLog().knownConfirmed().advance(Math.min(replica.end(), confirmed()));
+        }
+
+        @Override
+        public void failed(Throwable cause) {} // nothing more is confirmed
     }
 
     /**

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * line 2   the {@link PageCacheId}, if known, and before it "truncated " if only the log has changed since a clean stop
  * </pre>
  *
- * Earlier releases ignore the first line, and replace it at their start.
+ * Every start of ours replaces the first line, so the flag counts only for the run that wrote it.
  */
 public final class AbortMarker {
 
@@ -48,9 +48,13 @@ public final class AbortMarker {
         return newLine < 0 ? "" : text.substring(newLine + 1).trim();
     }
 
-    /** Whether a power cut has taken nothing that was confirmed. That also holds after a clean stop. */
-    public boolean flushedFirst() {
-        return !isPresent() || text().contains(FLUSHES);
+    /**
+     * Whether a power cut has taken nothing that was confirmed. That also holds after a clean stop.
+     *
+     * @param isOurs whether the last run was ours. RocketMQ leaves the file as it finds it
+     */
+    public boolean flushedFirst(boolean isOurs) {
+        return !isPresent() || (isOurs && text().contains(FLUSHES));
     }
 
     /** Changes the file that this instance has put, durably and in place. So it works on a full disk, and a kill leaves the rest intact. */

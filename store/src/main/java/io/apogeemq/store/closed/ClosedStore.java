@@ -47,10 +47,9 @@ public final class ClosedStore {
         return hasCrashed() && !PageCacheId.of(files, layout).isSameAs(cache);
     }
 
-    /** Whether the last run confirmed only what was on disk. RocketMQ may have left our marker as it was. */
+    /** Whether the last run confirmed only what was on disk. */
     public boolean flushedFirst() throws IOException {
-        return new AbortMarker(files, layout.abortFile()).flushedFirst()
-                && (hasCrashed() || !files.exists(layout.abortFile()));
+        return new AbortMarker(files, layout.abortFile()).flushedFirst(hasCrashed());
     }
 
     /** Whether this store was not closed, or is being opened. False for RocketMQ's stores. */

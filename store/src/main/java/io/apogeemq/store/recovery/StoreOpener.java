@@ -306,7 +306,7 @@ public final class StoreOpener {
                         damage);
         MappedFileQueue segments = logFiles.open();
         boolean crashed = abortMarker.isPresent();
-        boolean flushedFirst = abortMarker.flushedFirst() && (found.isOurs() || !crashed);
+        boolean flushedFirst = abortMarker.flushedFirst(found.isOurs());
         // A crash may have interrupted the replacement of the file.
         reportLostFiles(found, written, !isRegistryIntact && !crashed, damage);
         String pageCacheId = crashed ? abortMarker.pageCacheId() : registered.pageCacheId();

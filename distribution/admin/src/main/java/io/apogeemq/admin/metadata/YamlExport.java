@@ -104,7 +104,8 @@ final class YamlExport {
         if (set.stored().isPresent()) {
             return set.stored().map(it -> it.get(key.name()));
         }
-        return Optional.ofNullable(UnsafeDefaults.removedFrom(set.config()).get(key.name()))
+        return Optional.ofNullable(set.config().get(key.name()))
+                .filter(it -> UnsafeDefaults.isChosen(key.name(), set.config()))
                 .filter(it -> key.problemWith(it).isEmpty() && !key.isDefault(it));
     }
 

@@ -20,12 +20,14 @@ public final class UnsafeDefaults {
         return value.equals(VALUES.get(key));
     }
 
-    /** The settings of a broker without them. A broker that knows {@code clientAddresses} reports only those that were chosen. */
+    /** A broker that knows {@code clientAddresses} reports such a value only if it was chosen. */
+    public static boolean isChosen(String key, Map<String, String> settings) {
+        return settings.containsKey("clientAddresses") || !contains(key, settings.get(key));
+    }
+
     public static Map<String, String> removedFrom(Map<String, String> settings) {
         Map<String, String> chosen = new TreeMap<>(settings);
-        if (!settings.containsKey("clientAddresses")) {
-            VALUES.forEach(chosen::remove);
-        }
+        chosen.keySet().removeIf(key -> !isChosen(key, settings));
         return chosen;
     }
 }
