@@ -16,22 +16,31 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: guarded by the lock of the link's writer.
  */
 final class ConfirmDeadline {
-    /** How long a new confirmed offset waits for a message to travel with. */
-    static final long NANOS = Duration.ofMillis(10).toNanos();
+    /** How long a new confirmed offset waits for a message to travel with. Without a controller, only it protects the log's end. */
+    static final Duration CONFIGURED = Duration.ofMillis(10);
+
+    /** The same for an elected master. An offset that travels alone wakes a thread on each member. */
+    static final Duration ELECTED = Duration.ofMillis(40);
 
     /** Sends that follow each other more closely share a deadline, so most allocate nothing. */
     private static final long SHARED_NANOS = Duration.ofMillis(2).toNanos();
 
+    private final long nanos;
     private final Link link;
     private final Clock clock;
     private final Runnable onDue;
     private Future<?> pending; // null: never set
     private long setNanos;
 
-    ConfirmDeadline(Link link, Clock clock, Runnable onDue) {
+    ConfirmDeadline(Duration wait, Link link, Clock clock, Runnable onDue) {
+        this.nanos = wait.toNanos();
         this.link = link;
         this.clock = clock;
         this.onDue = onDue;
+    }
+
+    long nanos() {
+        return nanos;
     }
 
     /** Sets or moves the deadline. Returns false if the link has no io thread. Hot. */
@@ -46,7 +55,7 @@ final class ConfirmDeadline {
         }
         try {
             Future<?> earlier = pending;
-            pending = thread.get().schedule(onDue, NANOS, TimeUnit.NANOSECONDS);
+            pending = thread.get().schedule(onDue, nanos, TimeUnit.NANOSECONDS);
             setNanos = now;
             if (earlier != null) {
                 earlier.cancel(false);
@@ -59,6 +68,6 @@ final class ConfirmDeadline {
 
     /** Whether it is still to come. */
     boolean isAhead() {
-        return pending != null && clock.nanoTime() - setNanos < NANOS;
+        return pending != null && clock.nanoTime() - setNanos < nanos;
     }
 }

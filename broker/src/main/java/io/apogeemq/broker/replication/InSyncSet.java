@@ -547,6 +547,10 @@ final class InSyncSet implements Replicas, Slaves {
         return config.isSynchronous() && leadership.isElected() && hasMembers();
     }
 
+    boolean isElected() {
+        return leadership.isElected();
+    }
+
     private boolean hasMembers() {
         return leadership.isElected() ? !granted.isEmpty() : inSync > 0;
     }

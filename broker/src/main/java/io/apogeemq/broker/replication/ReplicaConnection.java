@@ -103,7 +103,12 @@ final class ReplicaConnection implements AutoCloseable {
         this.clock = machine.clock();
         this.pace = new CopyPace(clock);
         this.onClose = onClose;
-        this.confirmDeadline = new ConfirmDeadline(link, clock, this::confirmAtOnce);
+        this.confirmDeadline =
+                new ConfirmDeadline(
+                        replicas.isElected() ? ConfirmDeadline.ELECTED : ConfirmDeadline.CONFIGURED,
+                        link,
+                        clock,
+                        this::confirmAtOnce);
         this.lastHeardNanos = clock.nanoTime();
         this.reports = machine.loop("ha-reports", this::receive, this::ended);
         this.sender = machine.loop("ha-send", this::send, this::ended);
@@ -420,10 +425,12 @@ final class ReplicaConnection implements AutoCloseable {
         boolean isNews = confirms && confirmed() != sentConfirmed;
         long wait =
                 lastSentNanos
-                        + (isNews ? ConfirmDeadline.NANOS : ReplicationConfig.HEARTBEAT.toNanos())
+                        + (isNews ? confirmDeadline.nanos() : ReplicationConfig.HEARTBEAT.toNanos())
                         - clock.nanoTime();
         if (wait > 0) { // looks for the confirmation, which saves a wake-up for each report
-            return confirms && sentConfirmed < next ? Math.min(wait, ConfirmDeadline.NANOS) : wait;
+            return confirms && sentConfirmed < next
+                    ? Math.min(wait, confirmDeadline.nanos())
+                    : wait;
         }
         prepareHeader(0);
         link.write(header, NOTHING);

@@ -75,7 +75,11 @@ class ConfirmDeadlineTest {
     }
 
     private ConfirmDeadline deadline(Optional<ScheduledExecutorService> ioThread) {
-        return new ConfirmDeadline(new UnusedLink(ioThread), clock, () -> due.complete(null));
+        return new ConfirmDeadline(
+                ConfirmDeadline.CONFIGURED,
+                new UnusedLink(ioThread),
+                clock,
+                () -> due.complete(null));
     }
 
     private record UnusedLink(Optional<ScheduledExecutorService> ioThread) implements Link {
