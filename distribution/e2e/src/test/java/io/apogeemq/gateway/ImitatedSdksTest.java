@@ -128,8 +128,13 @@ class ImitatedSdksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GOLANG,true,1", "DOTNET,true,1", "JAVA,true,5", "JAVA,false,1"})
-    void soDoesALitePushConsumer(String language, boolean isOrderly, int batch) {
+    @CsvSource({
+        "GOLANG,true,false,1",
+        "DOTNET,true,true,1",
+        "JAVA,true,true,5",
+        "JAVA,false,true,1"
+    })
+    void soDoesALitePushConsumer(String language, boolean isOrderly, boolean renews, int batch) {
         var topic = TopicConfig.of(name, 1, 1, QueuePermission.READ_WRITE);
         cluster.admin.topics().update(broker.address(), topic, "+message.type=LITE");
         create(
@@ -147,7 +152,15 @@ class ImitatedSdksTest {
                                 .send(message(name, body, it -> it.setLiteTopic("chat"))));
         cluster.awaitStored(name, 5);
 
-        assertEquals(FIVE.subList(0, batch), bodies(client.receive(pushing(), 1)));
+        client.call()
+                .heartbeat(
+                        HeartbeatRequest.newBuilder()
+                                .setGroup(named(name))
+                                .setClientType(ClientType.LITE_PUSH_CONSUMER)
+                                .build());
+
+        assertEquals(
+                FIVE.subList(0, batch), bodies(client.receive(pushing().setAutoRenew(renews), 1)));
     }
 
     /** After a change of its gateway, a consumer with a full cache sends only heartbeats. */

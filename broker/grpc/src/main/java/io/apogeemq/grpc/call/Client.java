@@ -74,6 +74,7 @@ public final class Client {
     private int silentSweeps;
     private int openCalls;
     private boolean isPushing;
+    private boolean hasNamedType;
     private boolean mayHaveLeft;
     private boolean isClosed;
 
@@ -88,7 +89,7 @@ public final class Client {
         this.liteTopics = new LiteTopics(charge);
         this.watches = new Watches(charge);
         this.lastAnswers = new LastAnswers(charge);
-        this.orderlyAcks = new OrderlyAcks(charge);
+        this.orderlyAcks = new OrderlyAcks(charge::add);
         this.brokers = connector.connect(this, peer.ioThread());
     }
 
@@ -163,12 +164,21 @@ public final class Client {
         return isPushing;
     }
 
-    public void markPushing() {
-        isPushing = true;
+    /** Whether its settings or a heartbeat have come here, so that {@link #isPushing} is no guess. */
+    public boolean hasNamedType() {
+        return hasNamedType;
+    }
+
+    /** Only push consumers ask for renewed leases, but not all of them do. */
+    public void noteRenewal() {
+        isPushing |= !hasNamedType;
     }
 
     public void noteType(ClientType type) {
-        isPushing |= type == ClientType.PUSH_CONSUMER || type == ClientType.LITE_PUSH_CONSUMER;
+        if (type != ClientType.CLIENT_TYPE_UNSPECIFIED) {
+            hasNamedType = true;
+            isPushing = type == ClientType.PUSH_CONSUMER || type == ClientType.LITE_PUSH_CONSUMER;
+        }
     }
 
     /** Whether all its settings have told it to consume in order; empty if they went to another gateway. */

@@ -45,6 +45,7 @@ final class Forwarding<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private boolean hasFreshRoute;
     private boolean isHeld;
+    private boolean masterLacksTopic;
     private boolean createsTopic;
 
     Forwarding(
@@ -85,15 +86,25 @@ final class Forwarding<T> {
                             fail(new Refusal(Code.REQUEST_TIMEOUT, "the client has left"));
                         } else if (failure != null) {
                             hold(Statuses.refusal(failure));
-                        } else if (found.isAbsent()) {
-                            judgeAbsentTopic();
+                        } else if (destination instanceof Destination.MasterOf set
+                                && !masterLacksTopic) {
+                            // Only that master can say that a lease or a transaction is gone.
+                            sendOrJudge(routes.including(found, set.brokerName()));
                         } else {
-                            send(found);
+                            sendOrJudge(found);
                         }
                     } catch (RuntimeException e) {
                         fail(e);
                     }
                 });
+    }
+
+    private void sendOrJudge(Route route) {
+        if (route.isAbsent()) {
+            judgeAbsentTopic();
+        } else {
+            send(route);
+        }
     }
 
     private void send(Route route) {
@@ -131,6 +142,7 @@ final class Forwarding<T> {
 
     private void answered(Target target, RemotingCommand answer) {
         try {
+            masterLacksTopic |= answer.code() == ResponseCode.TOPIC_NOT_EXIST;
             if (answer.code() == ResponseCode.TOPIC_NOT_EXIST
                     && routes.lacks(target.brokerName(), topic)
                     && !createsTopic) {

@@ -4,8 +4,9 @@ import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * What a client has acknowledged of the last orderly pop of each queue. Its later acknowledgements name these messages
@@ -40,10 +41,12 @@ public final class OrderlyAcks {
         }
     }
 
-    private final Charge charge;
-    private final Map<Queue, OfPop> last = new HashMap<>();
+    private final LongConsumer charge;
+    private final Map<Queue, OfPop> last =
+            new LinkedHashMap<>(16, 0.75f, true); // least recently used first
 
-    OrderlyAcks(Charge charge) {
+    /** @param charge throws a {@link Refusal} if there is no memory for so many more bytes */
+    OrderlyAcks(LongConsumer charge) {
         this.charge = charge;
     }
 
@@ -70,10 +73,11 @@ public final class OrderlyAcks {
 
     private boolean makeRoom() {
         if (last.size() == MAX_QUEUES) {
-            return false;
+            last.remove(last.keySet().iterator().next()); // the master has long recorded its leases
+            return true;
         }
         try {
-            charge.add(BYTES_OF_A_QUEUE);
+            charge.accept(BYTES_OF_A_QUEUE);
             return true;
         } catch (Refusal noMemory) {
             return false;

@@ -22,12 +22,13 @@ public interface Destination {
     Optional<Target> in(Route route, Predicate<String> isSuspect);
 
     /**
-     * The master of one broker group.
+     * The master of one replica set.
      *
      * @param ifUnknown the code for a name that the route lacks
      */
-    static Destination masterOf(String brokerName, Code ifUnknown) {
-        return (route, isSuspect) -> {
+    record MasterOf(String brokerName, Code ifUnknown) implements Destination {
+        @Override
+        public Optional<Target> in(Route route, Predicate<String> isSuspect) {
             Optional<Holder> holder = route.holderNamed(brokerName);
             if (holder.isPresent()) {
                 return target(holder.get(), Target.NO_QUEUE);
@@ -38,7 +39,7 @@ public interface Destination {
                             + route.topic()
                             + "' is not on a broker "
                             + Refusal.quoted(brokerName));
-        };
+        }
     }
 
     /** The master that an SDK names, or another if its route is outdated. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The brokers of a topic, sorted by name. Empty if no name server knows the topic.
@@ -133,6 +134,13 @@ public record Route(String topic, List<Holder> holders, SortedMap<String, Intege
                                                 ? it.ledBy(successor)
                                                 : it)
                         .toList(),
+                fixedQueues);
+    }
+
+    Route withUnlisted(Holder holder) {
+        return new Route(
+                topic,
+                Stream.concat(holders.stream(), Stream.of(holder.unlisted())).toList(),
                 fixedQueues);
     }
 

@@ -29,6 +29,10 @@ public final class Routes {
     private static final long OUTDATED_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final long UNUSED_NANOS = Duration.ofMinutes(10).toNanos();
+
+    /** Longer than a master renews a lease. */
+    private static final long UNLISTED_NANOS = Duration.ofHours(4).toNanos();
+
     private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private record Known(Route route, long askedNanos) {}
@@ -42,6 +46,9 @@ public final class Routes {
 
     /** The replica set of each address that a route has named as its master. */
     private final ConcurrentMap<String, String> setOfMaster = new ConcurrentHashMap<>();
+
+    /** Each replica set as a route has last listed it with a master, by name. */
+    private final ConcurrentMap<String, Route.Holder> lastLed = new ConcurrentHashMap<>();
 
     public Routes(NameServers nameServers, String cluster, Clock clock) {
         this.cluster = cluster;
@@ -87,6 +94,14 @@ public final class Routes {
         return now == null || now.route().holderNamed(brokerName).isEmpty();
     }
 
+    /** Adds a replica set that the route lacks, with its last master: that may only have lost its name servers. */
+    public Route including(Route route, String brokerName) {
+        Route.Holder last = lastLed.get(brokerName);
+        return last == null || route.holderNamed(brokerName).isPresent()
+                ? route
+                : route.withUnlisted(last);
+    }
+
     /** Notes that a broker took no request, so that those that have a choice go elsewhere. */
     public void suspect(String address) {
         failedNanos.put(address, clock.nanoTime());
@@ -126,6 +141,7 @@ public final class Routes {
     public void sweep() {
         long now = clock.nanoTime();
         known.values().removeIf(it -> now - it.askedNanos() > UNUSED_NANOS);
+        lastLed.values().removeIf(it -> now - it.listedNanos() > UNLISTED_NANOS);
         failedNanos.values().removeIf(failed -> now - failed > SUSPECT_NANOS);
     }
 
@@ -164,7 +180,11 @@ public final class Routes {
                         set ->
                                 set.masterAddress()
                                         .ifPresent(it -> setOfMaster.put(it, set.brokerName())));
-        return kept(before.updated(listed, now), now);
+        Route updated = before.updated(listed, now);
+        updated.holders().stream()
+                .filter(Route.Holder::isUp)
+                .forEach(it -> lastLed.put(it.name(), it));
+        return kept(updated, now);
     }
 
     /** Unknown topics take no memory: clients can invent any number of them. */

@@ -159,7 +159,7 @@ public final class LiteSubscriptions {
             Call call, String brokerName, String topic, Request request) {
         return call.forward(
                         topic,
-                        Destination.masterOf(brokerName, Code.NOT_FOUND),
+                        new Destination.MasterOf(brokerName, Code.NOT_FOUND),
                         target -> request,
                         (target, answer) -> {
                             Statuses.requireSuccess(answer);

@@ -299,7 +299,7 @@ final class Delivery {
     private ReceiptHandle handle(Leased lease) {
         var handle = ReceiptHandle.of(lease.popped(), lease.liteTopic());
         // Simple consumers and the listeners of lite topics may choose their own delays.
-        boolean followsPolicy = pop.isHeld() && handle.liteTopic().isEmpty();
+        boolean followsPolicy = pop.isPush() && handle.liteTopic().isEmpty();
         return followsPolicy && RetryDelays.areInexactFor(call.client().sdk())
                 ? handle.ofAttempt(lease.message().reconsumeTimes() + 1)
                 : handle;

@@ -181,7 +181,7 @@ record Leases(Call call, String group, String topic) {
             Receipt receipt, Function<Target, Request> request, Function<RemotingCommand, T> read) {
         return call.forward(
                 topic,
-                Destination.masterOf(receipt.brokerName(), Code.INVALID_RECEIPT_HANDLE),
+                new Destination.MasterOf(receipt.brokerName(), Code.INVALID_RECEIPT_HANDLE),
                 request,
                 (target, answer) -> {
                     Statuses.requireSuccess(answer, Code.INVALID_RECEIPT_HANDLE);

@@ -33,10 +33,10 @@ record LiteSearch(
 
     CompletableFuture<Boolean> start(Route route) {
         int masters = route.offered().size();
-        return masters > 1 && !pop.isHeld()
+        return masters > 1 && !pop.isPush()
                 ? inTurn(call.client().nextTurn(), masters)
                 : at(
-                        Destination.masterOf(pop.brokerName(), Code.NOT_FOUND),
+                        new Destination.MasterOf(pop.brokerName(), Code.NOT_FOUND),
                         Pop.MAX_WAIT_MILLIS,
                         true);
     }

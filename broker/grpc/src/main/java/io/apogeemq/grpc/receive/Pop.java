@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
  * A ReceiveMessage request that has passed the checks.
  *
  * @param isHeld whether the master renews the lease while the client is connected
+ * @param isPush whether a listener gets the messages
  * @param isConcurrent whether its settings may have told the client to consume without order
  * @param waitEndNanos as the client asks; the call's deadline may come first
  */
@@ -42,6 +43,7 @@ record Pop(
         int maxMessages,
         long invisibleMillis,
         boolean isHeld,
+        boolean isPush,
         boolean isConcurrent,
         Sdk sdk,
         long waitEndNanos,
@@ -90,6 +92,7 @@ record Pop(
                         ? HELD_MILLIS
                         : Settlements.invisibleMillis(request.getInvisibleDuration(), 1),
                 request.getAutoRenew(),
+                client.hasNamedType() ? client.isPushing() : request.getAutoRenew(),
                 !client.isFifo()
                         .orElse(!client.sdk().has(ClientQuirk.SDK_RECEIVES_APART_FROM_SETTINGS)),
                 client.sdk(),
@@ -110,7 +113,7 @@ record Pop(
         // A FIFO push consumer works through a batch in turn, so one key would hold up the others.
         boolean isSingle =
                 isOrderly
-                        && isHeld
+                        && isPush
                         && (KeyOrder.isSet(config)
                                 || !takesInTurn(ClientQuirk.SDK_CONSUMES_BATCH_IN_TURN));
         var header =
@@ -183,7 +186,7 @@ record Pop(
                         clientId,
                         group,
                         topic.getName(),
-                        isHeld && !isInTurn ? 1 : maxMessages,
+                        isPush && !isInTurn ? 1 : maxMessages,
                         invisibleMillis,
                         Math.max(0, Math.min(waitLeftMillis, callLeftMillis - MARGIN_MILLIS)),
                         System.currentTimeMillis(),

@@ -66,7 +66,7 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     public void onRequest(ReceiveMessageRequest request) {
         pop = Pop.of(request, call.client());
         if (pop.isHeld()) {
-            call.client().markPushing();
+            call.client().noteRenewal();
         }
         call.client().addWaiting(endWait);
         call.keepMemoryFor(receive()).whenComplete((done, failure) -> afterPops(failure));
@@ -129,7 +129,7 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
 
     /** A push consumer has a receive open for each master. A simple consumer has one for all. */
     private CompletableFuture<Void> popQueues(SubscriptionGroupConfig group) {
-        if (pop.isHeld()) {
+        if (pop.isPush()) {
             giveBackLostAnswer();
             remembersAnswer = !group.consumeMessageOrderly() && !pop.attemptId().isEmpty();
             return popAtOne(group);

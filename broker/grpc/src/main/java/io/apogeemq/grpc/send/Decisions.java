@@ -71,7 +71,7 @@ public final class Decisions {
                         TransactionId.markOf(request.getTransactionId()) + request.getMessageId());
         return call.forward(
                 topic,
-                Destination.masterOf(id.brokerName(), Code.INVALID_TRANSACTION_ID),
+                new Destination.MasterOf(id.brokerName(), Code.INVALID_TRANSACTION_ID),
                 target -> Request.repeatable(RequestCode.END_TRANSACTION, header),
                 (target, answer) -> {
                     if (isAboutAnotherMessage(answer)) {
@@ -108,7 +108,7 @@ public final class Decisions {
         var header = new RecallMessageRequestHeader(topic, topic, request.getRecallHandle());
         return call.forward(
                 topic,
-                Destination.masterOf(handle.brokerName(), Code.BAD_REQUEST),
+                new Destination.MasterOf(handle.brokerName(), Code.BAD_REQUEST),
                 target -> Request.repeatable(RequestCode.RECALL_MESSAGE, header),
                 (target, answer) -> {
                     Statuses.requireSuccess(answer);

@@ -90,7 +90,8 @@ class DestinationTest {
         assertEquals(Optional.empty(), Destination.anyQueue(0).in(route, NO_SUSPECT));
         assertEquals(Optional.empty(), Destination.queueOf("g").in(route, NO_SUSPECT));
         assertEquals(
-                Optional.empty(), Destination.masterOf("a", Code.NOT_FOUND).in(route, NO_SUSPECT));
+                Optional.empty(),
+                new Destination.MasterOf("a", Code.NOT_FOUND).in(route, NO_SUSPECT));
         assertEquals(
                 "slave:1", Destination.anyBroker().in(route, NO_SUSPECT).orElseThrow().address());
         assertEquals(1, route.offered().size());

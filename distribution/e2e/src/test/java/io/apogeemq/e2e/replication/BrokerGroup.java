@@ -420,6 +420,18 @@ public final class BrokerGroup implements AutoCloseable {
                 TopicRouteData.fromJson(route).queueDatas().get(0).perm());
     }
 
+    /** Has the name server forget a master until its next registration. */
+    public void unlist(BrokerServer master, String name) {
+        askNameServer(
+                RequestCode.UNREGISTER_BROKER,
+                out -> {
+                    out.put("clusterName", "DefaultCluster");
+                    out.put("brokerName", name);
+                    out.put("brokerAddr", master.address());
+                    out.put("brokerId", 0);
+                });
+    }
+
     private byte[] askNameServer(int requestCode, CommandHeader header) {
         RemotingCommand request = RemotingCommand.request(requestCode, header);
         RemotingCommand answer = client.call(nameServers(), request, PATIENCE).join();

@@ -1,0 +1,61 @@
+package io.apogeemq.gateway;
+
+import static io.apogeemq.gateway.Stubs.assertCode;
+import static io.apogeemq.gateway.Stubs.bodies;
+import static io.apogeemq.gateway.Stubs.handle;
+import static io.apogeemq.gateway.Stubs.message;
+import static io.apogeemq.gateway.Stubs.receiving;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A master that the name servers no longer list for a topic still has its leases. */
+@Live
+class UnlistedMasterTest {
+    @TempDir Path directory;
+
+    @Test
+    void settlementsReachItAndOnlyItCallsALeaseGone() {
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE)) {
+            BrokerServer a = cluster.master("a", "registerNameServerPeriod=60000");
+            BrokerServer b = cluster.master("b");
+            cluster.topic("T", 1, a);
+            cluster.topic("Other", 1, a);
+            cluster.admin
+                    .groups()
+                    .update(a.address(), SubscriptionGroupConfig.builder("G").build());
+            try (Stubs holding = new Stubs(cluster.gatewayOf(a));
+                    Stubs settling = new Stubs(cluster.gatewayOf(b))) {
+                List.of("done", "again", "dead", "deleted")
+                        .forEach(it -> holding.send(message("T", it)));
+                var held = receiving("G", "T", "a").setAutoRenew(true);
+                List<Message> got = holding.receive(held, 4);
+                assertCode(Code.OK, settling.route("Other").getStatus());
+                cluster.servers.unlist(a, "a");
+
+                assertCode(Code.OK, settling.ack("G", "T", handle(got.get(0))).getStatus());
+                assertCode(Code.OK, settling.change("G", "T", handle(got.get(1)), 1).getStatus());
+                String id = got.get(2).getSystemProperties().getMessageId();
+                assertCode(Code.OK, settling.deadLetter("G", "T", handle(got.get(2)), id));
+
+                cluster.awaitStored("%DLQ%G", 1);
+                assertEquals(List.of("again"), bodies(holding.receive(held, 1)));
+
+                cluster.admin.topics().delete(a.address(), "T");
+                cluster.admin.topics().deleteRoute("DefaultCluster", "T");
+                assertCode(
+                        Code.TOPIC_NOT_FOUND,
+                        settling.ack("G", "T", handle(got.get(3))).getStatus());
+            }
+        }
+    }
+}
