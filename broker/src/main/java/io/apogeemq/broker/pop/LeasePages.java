@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which leases of a queue that is ordered by key have to be recorded. Such a queue has thousands, and is recorded for
- * each pop. So they are cut into pages by their offsets, and only the pages that have changed are written.
+ * Which leases of a queue have to be recorded. A queue can have many thousands, of which few change at a time.
+ * So they are cut into pages by their offsets, and only the pages that have changed are written.
  *
  * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
@@ -37,6 +37,15 @@ final class LeasePages {
     static long bytes(Leases leases, long next) {
         long span = leases.size() == 0 ? 0 : next - leases.offset(leases.first());
         return Math.min(leases.size(), span / OFFSETS + 2) * PAGE_BYTES;
+    }
+
+    /** The same exactly, at the price of a look at each lease. */
+    static long bytesInUse(Leases leases) {
+        return PAGE_BYTES
+                * leases.indexesFrom(0)
+                        .mapToLong(it -> leases.offset(it) / OFFSETS)
+                        .distinct()
+                        .count();
     }
 
     void note(long offset) {
@@ -79,9 +88,9 @@ final class LeasePages {
     /**
      * The changed pages by their numbers; those without bytes are to be removed.
      *
-     * @param isByKey false if the queue no longer has pages
+     * @param isPaged false if the queue no longer has pages
      */
-    SortedMap<Long, byte[]> take(Leases leases, Shelf shelf, boolean isByKey) {
+    SortedMap<Long, byte[]> take(Leases leases, Shelf shelf, boolean isPaged) {
         if (count == 0) {
             return Collections.emptySortedMap();
         }
@@ -93,7 +102,7 @@ final class LeasePages {
                 continue;
             }
             var out = new Varints.Writer();
-            boolean isUsed = isByKey && leases.write(out, page * OFFSETS, (page + 1) * OFFSETS) > 0;
+            boolean isUsed = isPaged && leases.write(out, page * OFFSETS, (page + 1) * OFFSETS) > 0;
             pages.put(page, isUsed ? out.toBytes() : REMOVED);
         }
         count = 0;

@@ -11,9 +11,10 @@ import java.util.SortedMap;
  * <pre>
  * bytes, in {@link Varints}; none if the committed offset tells all
  *   usually         1, committed and next offset, attempt id, {@link Leases}
- *   ordered by key  2, committed and next offset, first offset and number of the leases in its pages
+ *   in pages        2, committed and next offset, first offset and number of the leases in its pages
  * with a {@link Shelf}, that ends at the first shelved message. If there are pages of either kind, there follow
- *   the true next offset, the {@link Leases#checksum} of all leases, and in format 1 the other {@link Leases}
+ *   the true next offset, the {@link Leases#checksum} of all leases, and in format 1 the other {@link Leases};
+ *   in format 2 a further 1 if the queue is not ordered by key
  * </pre>
  *
  * <p>A release without a shelf ignores what follows. So it repeats all from that message on, and skips nothing.
@@ -26,28 +27,31 @@ record LeaseRow(OffsetRow.Cell committed, byte[] bytes, SortedMap<Long, byte[]> 
     /** What the bytes hold besides the leases. */
     record Head(long committed, long next, boolean isByKey) {}
 
-    static byte[] encode(long committed, long next, Leases leases, Shelf shelf, boolean isByKey) {
+    static byte[] encode(Head head, Leases leases, Shelf shelf, boolean isPaged) {
         if (leases.size() + shelf.size() == 0) {
             return new byte[0];
         }
+        long next = head.next();
         long end = Math.min(next, shelf.first());
         int first = leases.first();
         var out =
                 new Varints.Writer()
-                        .put(isByKey ? FORMAT_WITH_PAGES : FORMAT)
-                        .put(committed)
+                        .put(isPaged ? FORMAT_WITH_PAGES : FORMAT)
+                        .put(head.committed())
                         .put(end);
-        if (isByKey) {
+        if (isPaged) {
             out.put(first == Leases.NONE ? next : leases.offset(first));
             out.put(shelf.size() == 0 ? leases.size() : leases.countBetween(0, end));
         } else {
             out.put(first == Leases.NONE ? "" : leases.grant(first).attemptId());
             leases.write(out, 0, end);
         }
-        if (isByKey || shelf.size() > 0) {
+        if (isPaged || shelf.size() > 0) {
             out.put(next).put(leases.checksum() + shelf.checksum());
-            if (!isByKey) {
+            if (!isPaged) {
                 leases.write(out, end, next);
+            } else if (!head.isByKey()) {
+                out.put(1);
             }
         }
         return out.toBytes();
@@ -92,7 +96,8 @@ record LeaseRow(OffsetRow.Cell committed, byte[] bytes, SortedMap<Long, byte[]> 
                             ? leases.checksum() + shelf.checksum() == checksum
                             : leases.size() == count;
             return isWhole && committed >= 0 && committed <= next
-                    ? Optional.of(new Head(committed, next, format == FORMAT_WITH_PAGES))
+                    ? Optional.of(
+                            new Head(committed, next, format == FORMAT_WITH_PAGES && !in.hasNext()))
                     : Optional.empty();
         } catch (RuntimeException e) { // whatever the damage, the answer is the same
             return Optional.empty();

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The recorded leases, in the journal and in {@code config/popLeases.json}. A row has the key
  * {@code topic@group@mark@queueId} and the bytes of a {@link PopQueue}, in the file as Base64. A queue without leases
- * has no row. One that is ordered by key or has a {@link Shelf} also has {@link LeasePages}, whose keys end with {@code #page}. Only a master looks into rows, when its term begins.
+ * has no row. One that is ordered by key, or has many leases or a {@link Shelf}, also has {@link LeasePages}, whose keys end with {@code #page}. Only a master looks into rows, when its term begins.
  *
  * <p>Threads: guarded by the lock of the journal.
  */

@@ -25,6 +25,9 @@ import java.util.SortedMap;
 final class Ledger {
     private static final int CHARGE_STEP_BYTES = 4096;
 
+    /** From so many leases on, a row is cut into pages, until half of them are left. */
+    private static final int PAGED_LEASES = 256;
+
     /** By how much the clocks of two masters may differ. */
     private static final long MAX_SKEW_MILLIS = 30_000;
 
@@ -43,6 +46,8 @@ final class Ledger {
     private long handedTo = ConsumerOffsets.NO_OFFSET;
     private int resets;
     private long firstDeadline = Long.MAX_VALUE; // none is earlier
+    private boolean isPaged;
+    private long pageBytes; // as last recorded; the lines of keys count their own
     private boolean isChanged;
     private boolean isWatched;
     private boolean isClosed;
@@ -231,22 +236,19 @@ final class Ledger {
 
     void beginLines() {
         lines = new KeyLines(leases);
-        leases.noteChangesIn(pages);
-        notePages();
+        noteOrder();
     }
 
     void endLines() {
         if (isByKey()) {
             leases.endWaiting();
             lines = Lines.NONE;
-            leases.noteChangesIn(null);
-            notePages();
+            noteOrder();
         }
     }
 
-    private void notePages() {
+    private void noteOrder() {
         if (size() > 0) {
-            pages.noteAll(leases);
             noteChange();
         }
     }
@@ -278,7 +280,7 @@ final class Ledger {
     }
 
     private long bytes() {
-        long others = lines.bytes(next) + shelf.bytes();
+        long others = lines.bytes(next) + shelf.bytes() + pageBytes;
         return leases.bytes()
                 + (others + CHARGE_STEP_BYTES - 1) / CHARGE_STEP_BYTES * CHARGE_STEP_BYTES;
     }
@@ -292,12 +294,31 @@ final class Ledger {
             return Optional.empty();
         }
         isChanged = false;
+        if (isPaged != needsPages()) {
+            isPaged = !isPaged;
+            leases.noteChangesIn(isPaged ? pages : null);
+            pages.noteAll(leases);
+        }
+        pageBytes = isPaged && !isByKey() ? LeasePages.bytesInUse(leases) : 0;
         var cell = new OffsetRow.Cell(queue.queueId(), committed, isResetPending());
         return Optional.of(
                 new LeaseRow(
                         cell,
-                        LeaseRow.encode(committed, next, leases, shelf, isByKey()),
-                        pages.take(leases, shelf, isByKey())));
+                        LeaseRow.encode(
+                                new LeaseRow.Head(committed, next, isByKey()),
+                                leases,
+                                shelf,
+                                isPaged),
+                        pages.take(leases, shelf, isPaged)));
+    }
+
+    /** After a lost page, all comes again from the committed offset. So leases below that need a whole row. */
+    private boolean needsPages() {
+        return isByKey()
+                || (leases.size() > (isPaged ? PAGED_LEASES / 2 : PAGED_LEASES)
+                        && leases.offset(leases.first()) >= committed
+                        && !hasOrderlyLeases()
+                        && !queue.isChannel());
     }
 
     /** The last change did not reach the journal. */

@@ -341,7 +341,9 @@ final class PopProcessor implements RequestProcessor {
                     new AckPolicy.Answers() {
                         @Override
                         public RemotingCommand safe() {
-                            receipts.noteWait(parts.clock().millis() - records.grant().popTime());
+                            receipts.noteWait(
+                                    records.queues(),
+                                    parts.clock().millis() - records.grant().popTime());
                             return foundIfStillAllowed(records, rest);
                         }
 

@@ -28,6 +28,7 @@ final class PopTopic implements PopQueue.Home {
     private final List<String> storedTopics; // by mark
     private final AtomicInteger leasesOfGroup;
     private final AtomicLong leasesAside = new AtomicLong();
+    private final AtomicInteger slowAnswers = new AtomicInteger();
     private final WaitList waiting;
     private final AtomicReferenceArray<PopQueue[]> queues =
             new AtomicReferenceArray<>(MARKS); // grow under this monitor
@@ -50,6 +51,11 @@ final class PopTopic implements PopQueue.Home {
         for (int mark = 0; mark < MARKS; mark++) {
             queues.set(mark, NO_QUEUES);
         }
+    }
+
+    /** How many ordered answers in a row have waited long for their confirmation. */
+    AtomicInteger slowAnswers() {
+        return slowAnswers;
     }
 
     String group() {

@@ -8,7 +8,6 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -32,8 +31,6 @@ final class ReceiptAnswers {
     /** The end of the last record whose acknowledgement was refused. Its sender comes again. */
     private final AtomicLong doubtedEnd = new AtomicLong();
 
-    private final AtomicInteger slowAnswers = new AtomicInteger();
-
     ReceiptAnswers(LeaseKeeper keeper, AckPolicy acks, MessageStore store) {
         this.keeper = keeper;
         this.acks = acks.withinClientPatience();
@@ -46,18 +43,19 @@ final class ReceiptAnswers {
      *
      * @param isRemembered see {@link FurtherAcks#REMEMBERED}
      */
-    boolean needsNoRecord(boolean isRemembered, Connection sender) {
+    boolean needsNoRecord(PopTopic owner, boolean isRemembered, Connection sender) {
         return (isRemembered && !sender.isInProcess())
-                || slowAnswers.get() >= SLOW_ANSWERS
+                || owner.slowAnswers().get() >= SLOW_ANSWERS
                 || !acks.replicas().hasSuccessors();
     }
 
     /** An ordered pop or receipt has waited so long for its confirmation. */
-    void noteWait(long millis) {
-        if (millis > SLOW_MILLIS) {
-            slowAnswers.updateAndGet(it -> Math.min(SLOW_ANSWERS, it + 1));
-        } else {
-            slowAnswers.set(0);
+    void noteWait(List<PopQueue> queues, long millis) {
+        if (!queues.isEmpty()) {
+            queues.get(0)
+                    .owner()
+                    .slowAnswers()
+                    .updateAndGet(it -> millis > SLOW_MILLIS ? Math.min(SLOW_ANSWERS, it + 1) : 0);
         }
     }
 
@@ -71,7 +69,7 @@ final class ReceiptAnswers {
         if (store.confirmed().value() >= end) {
             reply.succeed();
         } else {
-            await(end, reply, CommandHeader.EMPTY, true);
+            await(List.of(), end, reply, CommandHeader.EMPTY, true);
         }
     }
 
@@ -90,20 +88,25 @@ final class ReceiptAnswers {
                 queues,
                 isRecorded -> {
                     if (isRecorded) {
-                        await(store.offsets().max(), reply, fields, isRefusedIfLate);
+                        await(queues, store.offsets().max(), reply, fields, isRefusedIfLate);
                     } else {
                         reply.send(leads() ? success(fields) : refusal());
                     }
                 });
     }
 
-    private void await(long end, Reply reply, CommandHeader fields, boolean isRefusedIfLate) {
+    private void await(
+            List<PopQueue> queues,
+            long end,
+            Reply reply,
+            CommandHeader fields,
+            boolean isRefusedIfLate) {
         long since = store.now();
         var answers =
                 new AckPolicy.Answers() {
                     @Override
                     public RemotingCommand safe() {
-                        noteWait(store.now() - since);
+                        noteWait(queues, store.now() - since);
                         return success(fields);
                     }
 
@@ -114,7 +117,7 @@ final class ReceiptAnswers {
 
                     @Override
                     public RemotingCommand inDoubt(int responseCode, String reason) {
-                        noteWait(store.now() - since);
+                        noteWait(queues, store.now() - since);
                         boolean hasDiskFailed = responseCode == ResponseCode.FLUSH_DISK_TIMEOUT;
                         if (leads() && (hasDiskFailed || !isRefusedIfLate)) {
                             return success(fields);

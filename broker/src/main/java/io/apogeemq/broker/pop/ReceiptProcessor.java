@@ -155,7 +155,7 @@ final class ReceiptProcessor {
         } else if (validity != Validity.VALID && done == 0) {
             answers.acknowledgedAgain(reply);
         } else if (receipt.isOrderly()
-                && answers.needsNoRecord(isRemembered, reply.connection())
+                && answers.needsNoRecord(queue.owner(), isRemembered, reply.connection())
                 && queue.receipts().hasOutOf(receipt.popTime())) {
             reply.succeed(fields);
         } else {

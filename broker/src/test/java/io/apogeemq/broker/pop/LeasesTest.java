@@ -75,7 +75,7 @@ class LeasesTest {
         leases.addUnpopped(2);
         var current = pages.take(leases, shelf, true);
 
-        byte[] row = LeaseRow.encode(0, 3, leases, shelf, true);
+        byte[] row = LeaseRow.encode(new LeaseRow.Head(0, 3, true), leases, shelf, true);
 
         assertEquals(Optional.empty(), LeaseRow.decode(row, outdated, new Leases(), shelf));
         assertEquals(3, LeaseRow.decode(row, current, new Leases(), shelf).orElseThrow().next());
