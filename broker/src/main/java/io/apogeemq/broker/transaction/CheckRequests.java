@@ -27,7 +27,7 @@ final class CheckRequests {
     /** A raised transactionCheckMax must not keep an idle instance from rolling back for days. */
     private static final int MOST_ROUNDS_OF_WAITING = 15;
 
-    private static final Consumer<CheckQuestion> NOBODY = question -> {};
+    static final Consumer<CheckQuestion> NOBODY = question -> {};
 
     private final ProducerGroups producers;
     private final PassedChecks elsewhere;
@@ -46,11 +46,16 @@ final class CheckRequests {
     /**
      * The way of one question.
      *
-     * @param isCounted false if nobody may be listening there, or the sender is still awaited
+     * @param counted the producer; empty if nobody may be listening there, or the sender is still awaited
      */
-    record Addressee(boolean isCounted, Consumer<CheckQuestion> delivery) {
+    record Addressee(Optional<Connection> counted, Consumer<CheckQuestion> delivery) {
+        /** Questions that are not counted share the pace of their group. */
+        Object pacedAs(HalfRecord half) {
+            return counted.isPresent() ? counted.get() : half.producerGroup();
+        }
+
         static Addressee uncounted(Consumer<CheckQuestion> delivery) {
-            return new Addressee(false, delivery);
+            return new Addressee(Optional.empty(), delivery);
         }
     }
 
@@ -111,7 +116,10 @@ final class CheckRequests {
         others.removeAll(likely);
         ProducerMember next = inTurn(likely, others, checks, config.mostChecks());
         boolean isStranger = !senders.contains(next) && candidates.isShared();
-        return Optional.of(new Addressee(true, it -> it.ask(next.connection(), isStranger)));
+        return Optional.of(
+                new Addressee(
+                        Optional.of(next.connection()),
+                        it -> it.ask(next.connection(), isStranger)));
     }
 
     /**
@@ -181,7 +189,7 @@ final class CheckRequests {
         byte[] body = record.encodedAsIn(target.get().topic(), target.get().queueId(), properties);
 
         to.delivery.accept(new CheckQuestion(header, body, halves));
-        if (to.isCounted) {
+        if (to.counted.isPresent()) {
             halves.countCheck(record.queueOffset());
         }
     }

@@ -47,6 +47,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
     private final HalfReader reader;
     private final HalfEnding ending;
     private final OpRecords opRecords;
+    private final CheckPace pace;
     private final ProducerGroups producers;
     private final AckPolicy ackPolicy;
     private final BrokerStats stats;
@@ -59,6 +60,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             HalfReader reader,
             HalfEnding ending,
             OpRecords opRecords,
+            CheckPace pace,
             ProducerGroups producers,
             AckPolicy ackPolicy,
             BrokerStats stats,
@@ -69,6 +71,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
         this.reader = reader;
         this.ending = ending;
         this.opRecords = opRecords;
+        this.pace = pace;
         this.producers = producers;
         this.ackPolicy = ackPolicy;
         this.stats = stats;
@@ -97,6 +100,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
 
     void end(EndTransactionRequestHeader header, Reply reply, boolean isStaged) {
         int decision = header.commitOrRollback();
+        pace.answered(header.tranStateTableOffset());
         if (decision == EndTransactionRequestHeader.UNKNOWN) {
             reply.succeed(); // asked again later
             return;

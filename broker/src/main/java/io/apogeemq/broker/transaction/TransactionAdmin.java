@@ -224,7 +224,8 @@ public final class TransactionAdmin {
                             + "' shows its present id");
         }
         if (isResumed(givenUp)) {
-            throw RequestRefused.illegalOperation("the transaction was already resumed");
+            throw RequestRefused.illegalOperation(
+                    ResumeCheckHalfMessageRequestHeader.ALREADY_RESUMED);
         }
         Copy copy = new HalfRecord(givenUp).moved(0);
         AppendReceipt receipt = new AppendReceipt();

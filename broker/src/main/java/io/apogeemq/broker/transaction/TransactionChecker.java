@@ -39,6 +39,7 @@ final class TransactionChecker implements TimedWork {
     private final HalfReader reader;
     private final HalfEnding ending;
     private final CheckRequests requests;
+    private final CheckPace pace;
     private final MessageStore store;
     private final Supplier<TransactionConfig> config;
     private final LogThrottle refusals;
@@ -53,6 +54,7 @@ final class TransactionChecker implements TimedWork {
             HalfReader reader,
             HalfEnding ending,
             CheckRequests requests,
+            CheckPace pace,
             MessageStore store,
             Supplier<TransactionConfig> config,
             LogThrottle refusals) {
@@ -60,6 +62,7 @@ final class TransactionChecker implements TimedWork {
         this.reader = reader;
         this.ending = ending;
         this.requests = requests;
+        this.pace = pace;
         this.store = store;
         this.config = config;
         this.refusals = refusals;
@@ -72,6 +75,7 @@ final class TransactionChecker implements TimedWork {
             roundEnd = halves.end(); // what is moved waits for the next round
             next = 0;
             requests.beginRound();
+            pace.beginRound();
         }
         if (store.maxOffset(TopicName.TRANSACTION_HALF, 0) < roundEnd) {
             return DISPATCH_MILLIS; // a message that was sent again can't be found yet
@@ -85,6 +89,29 @@ final class TransactionChecker implements TimedWork {
             }
             visit(next, now);
             next++;
+        }
+        return 0;
+    }
+
+    /**
+     * Asks what a round has left, as far as the producers have room.
+     *
+     * @return as {@link TimedWork#run}
+     */
+    long askBacklogs() {
+        TransactionConfig now = config.get();
+        bytes = 0;
+        for (int i = 0; i < MOST_PER_RUN && bytes < MOST_BYTES_PER_RUN; i++) {
+            CheckPace.Backlog backlog = pace.withRoom().orElse(null);
+            if (backlog == null) {
+                return UNTIL_WOKEN;
+            }
+            long offset = halves.nextOpen(backlog.from());
+            boolean isDone = offset == HalfMessages.NONE || offset >= backlog.end();
+            pace.advance(backlog, isDone ? backlog.end() : offset + 1);
+            if (!isDone) {
+                reader.read(offset, half -> askIfOf(backlog.producer(), half, now));
+            }
         }
         return 0;
     }
@@ -142,10 +169,7 @@ final class TransactionChecker implements TimedWork {
         boolean isLongHere =
                 half.record().ageMillis(store) >= LONGEST_STAY_MILLIS
                         || halves.end() - queueOffset > HalfMessages.USUAL_SPAN;
-        Optional<CheckRequests.Addressee> producer =
-                age >= half.immunityMillis(now.timeout())
-                        ? requests.choose(half, halves, age, now)
-                        : Optional.empty();
+        Optional<CheckRequests.Addressee> producer = whomToAsk(half, now);
         if (!isLongHere && producer.isEmpty()) {
             return;
         }
@@ -155,10 +179,34 @@ final class TransactionChecker implements TimedWork {
             giveUp(half, checks, age);
         } else if (isLongHere) {
             move(half, checks);
-        } else {
-            requests.send(half, halves, producer.orElseThrow());
-            bytes += half.record().recordBytes();
+        } else if (pace.admits(producer.orElseThrow().pacedAs(half), queueOffset, roundEnd)) {
+            ask(half, producer.orElseThrow());
         }
+    }
+
+    private Optional<CheckRequests.Addressee> whomToAsk(HalfRecord half, TransactionConfig now) {
+        long age = half.ageMillis(store);
+        return age >= half.immunityMillis(now.timeout())
+                        && !pace.awaitsAnswer(half.record().queueOffset())
+                ? requests.choose(half, halves, age, now)
+                : Optional.empty();
+    }
+
+    /** All that is no question is left to the rounds. */
+    private void askIfOf(Object producer, HalfRecord half, TransactionConfig now) {
+        whomToAsk(half, now)
+                .filter(it -> it.pacedAs(half).equals(producer))
+                .filter(it -> halves.checks(half.record().queueOffset()) < now.mostChecks())
+                .filter(it -> !ending.isOrphan(half) && !reader.isStoredAgain(half))
+                .ifPresent(it -> ask(half, it));
+    }
+
+    private void ask(HalfRecord half, CheckRequests.Addressee to) {
+        if (!to.delivery().equals(CheckRequests.NOBODY)) {
+            pace.noteAsked(to.pacedAs(half), half.record().queueOffset());
+        }
+        requests.send(half, halves, to);
+        bytes += half.record().recordBytes();
     }
 
     private void giveUp(HalfRecord half, int checks, long age) {

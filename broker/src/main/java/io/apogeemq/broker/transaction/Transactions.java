@@ -67,6 +67,7 @@ public final class Transactions implements Deliveries.Guest {
                         broker.copier,
                         () -> recording.runWithin(OpRecords.INTERVAL_MILLIS));
         LogThrottle refusals = new LogThrottle(LOG_INTERVAL, broker.clock);
+        CheckPace pace = new CheckPace();
         TransactionChecker checker =
                 new TransactionChecker(
                         halves,
@@ -74,6 +75,7 @@ public final class Transactions implements Deliveries.Guest {
                         ending,
                         new CheckRequests(
                                 broker.producers, broker.remoteProducers, identity.brokerName()),
+                        pace,
                         store,
                         () -> TransactionConfig.read(broker.live.values()),
                         refusals);
@@ -84,6 +86,8 @@ public final class Transactions implements Deliveries.Guest {
                                 TransactionConfig.read(broker.live.values())
                                         .interval()
                                         .toMillis()));
+        TimerThread.Task backlogs = timer.add("waiting checks", checker::askBacklogs);
+        pace.onRoom(() -> backlogs.runWithin(0));
         this.carrying = timer.add("old transactions", checker::carryForward);
         this.admin =
                 new TransactionAdmin(
@@ -99,6 +103,7 @@ public final class Transactions implements Deliveries.Guest {
                         reader,
                         ending,
                         opRecords,
+                        pace,
                         broker.producers,
                         broker.ackPolicy,
                         broker.stats,

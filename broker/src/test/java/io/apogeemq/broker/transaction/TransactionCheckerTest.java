@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rounds of the checker, between any two turns of the dispatch. */
 class TransactionCheckerTest {
@@ -47,6 +49,7 @@ class TransactionCheckerTest {
     private final HalfMessages halves = new HalfMessages();
     private final ProducerGroups producers = ProducerGroupsFixture.of("PG", producer, clock);
     private final Map<String, AskedProducer> named = new HashMap<>(Map.of("i", producer));
+    private final CheckPace pace = new CheckPace();
     private MessageStore store;
     private TransactionChecker checker;
 
@@ -73,6 +76,7 @@ class TransactionCheckerTest {
                                 () -> {}),
                         new CheckRequests(
                                 producers, ProducerGroupsFixture.NONE_ELSEWHERE, "broker-a"),
+                        pace,
                         store,
                         () -> CONFIG,
                         new LogThrottle(Duration.ofSeconds(10), clock));
@@ -81,6 +85,75 @@ class TransactionCheckerTest {
     @AfterEach
     void close() {
         store.close();
+    }
+
+    /** It answers far fewer in a round than are open, and drops what its queue can't hold. */
+    @ParameterizedTest
+    @ValueSource(ints = {500, 5000})
+    void aSlowProducerIsAskedOnceAboutEachAndNoneIsGivenUp(int count) {
+        for (int i = 0; i < count; i++) {
+            send("key" + i);
+        }
+        while (store.maxOffset(TopicName.TRANSACTION_HALF, 0) < count) {
+            dispatch();
+        }
+
+        for (int answered = 0; answered < count; answered++) {
+            while (answered % (count / 25) == 0 && checker.run() == 0) {
+                dispatch();
+            }
+            checker.askBacklogs();
+            assertTrue(producer.questions().size() <= CheckPace.MOST_UNANSWERED);
+            long asked = producer.questions().remove().queueOffset();
+            assertEquals(answered, asked);
+            assertEquals(HalfState.OPEN, halves.claim(asked));
+            halves.finish(asked, HalfState.ROLLED_BACK, 0);
+            pace.answered(asked);
+        }
+
+        assertEquals(0, producer.questions().size());
+    }
+
+    @Test
+    void aSilentProducerIsAskedAboutAllInTurn() {
+        int count = 3 * CheckPace.MOST_UNANSWERED;
+        for (int i = 0; i < count; i++) {
+            send("key" + i);
+        }
+
+        while (producer.questions().size() < count) {
+            dispatch();
+            checker.run();
+            checker.askBacklogs();
+        }
+
+        assertEquals(
+                count,
+                producer.questions().stream()
+                        .limit(count)
+                        .map(it -> it.queueOffset())
+                        .distinct()
+                        .count());
+    }
+
+    @Test
+    void aNewTransactionDoesNotWaitForTheBacklogOfASilentProducer() {
+        for (int i = 0; i < 4 * CheckPace.MOST_UNANSWERED; i++) {
+            send("key" + i);
+        }
+        wholeRound();
+        long newest = send("new");
+
+        wholeRound();
+
+        assertTrue(producer.questions().stream().anyMatch(it -> it.queueOffset() == newest));
+    }
+
+    private void wholeRound() {
+        do {
+            dispatch();
+            checker.askBacklogs();
+        } while (checker.run() < CONFIG.interval().toMillis());
     }
 
     @Test

@@ -1,6 +1,10 @@
 package io.apogeemq.client.admin;
 
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
@@ -8,6 +12,7 @@ import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Operations on transactions. Threads and errors: see {@link AdminClient}. */
 public final class Transactions {
@@ -64,5 +69,44 @@ public final class Transactions {
                 brokerAddress,
                 RequestCode.RESUME_CHECK_HALF_MESSAGE,
                 new ResumeCheckHalfMessageRequestHeader("", offsetMsgId));
+    }
+
+    /**
+     * Resumes all transactions of a producer group that a master has given up, and that are not resumed yet.
+     *
+     * @param onResumed runs for each of them
+     */
+    public void resumeAll(String brokerAddress, String producerGroup, Runnable onResumed) {
+        var queues =
+                new BrokerContents(calls, brokerAddress)
+                        .queues(TopicName.TRANSACTION_CHECK_EXHAUSTED);
+        queues.forEach(
+                (queue, range) ->
+                        new TopicReader(calls, queue, GroupName.TOOLS_CONSUMER, brokerAddress)
+                                .read(
+                                        queue,
+                                        range.minOffset(),
+                                        range.maxOffset(),
+                                        it -> {
+                                            if (it.property(PropertyKeys.PRODUCER_GROUP)
+                                                            .equals(Optional.of(producerGroup))
+                                                    && isResumedNow(
+                                                            brokerAddress, it.offsetMsgId())) {
+                                                onResumed.run();
+                                            }
+                                            return true;
+                                        }));
+    }
+
+    private boolean isResumedNow(String brokerAddress, String offsetMsgId) {
+        try {
+            resume(brokerAddress, offsetMsgId);
+            return true;
+        } catch (BrokerRefusedException e) {
+            if (e.remark().contains(ResumeCheckHalfMessageRequestHeader.ALREADY_RESUMED)) {
+                return false;
+            }
+            throw e;
+        }
     }
 }

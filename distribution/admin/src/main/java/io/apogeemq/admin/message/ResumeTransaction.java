@@ -3,8 +3,12 @@ package io.apogeemq.admin.message;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.common.message.RecordFormatException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Opens a transaction again that the broker has given up. Threads: confined to the main thread.
@@ -16,12 +20,32 @@ public final class ResumeTransaction {
         return Command.named("resumeCheckHalfMessage", Subject.MESSAGES)
                 .changesWhatItNames()
                 .purpose("ask the producer again about a transaction that was given up")
-                .required("i", "msgId", "offset id of its message in TRANS_CHECK_MAX_TIME_TOPIC")
-                .examples("-i 7F00000100002A9F0000000000000000")
+                .value("i", "msgId", "offset id of its message in TRANS_CHECK_MAX_TIME_TOPIC")
+                .value("g", "producerGroup", "instead, all that were given up for this group")
+                .examples("-i 7F00000100002A9F0000000000000000", "-g checkout")
                 .runs(ResumeTransaction::run);
     }
 
     private static void run(Invocation call) {
+        if (call.arguments().has("msgId") == call.arguments().has("producerGroup")) {
+            throw new UsageProblem("give either --msgId or --producerGroup");
+        }
+        if (call.arguments().has("msgId")) {
+            resumeOne(call);
+            return;
+        }
+        String group = call.arguments().require("producerGroup");
+        Targets masters = Targets.ofMasters(call, Optional.empty(), IfMissing.GO_ON);
+        var resumed = new AtomicLong();
+        masters.each(
+                it -> call.admin().transactions().resumeAll(it, group, resumed::incrementAndGet));
+        call.answerMembers(
+                json -> json.member("count", resumed.get()),
+                out -> out.println("transactions resumed: " + resumed.get()));
+        masters.requireAll();
+    }
+
+    private static void resumeOne(Invocation call) {
         String id = call.arguments().require("msgId");
         try {
             call.admin().transactions().resume(id);

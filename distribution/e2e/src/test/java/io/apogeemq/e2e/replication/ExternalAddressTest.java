@@ -126,6 +126,16 @@ class ExternalAddressTest {
 
             String id = givenUp.get(0).message().offsetMsgId();
             assertTrue(mqadmin("resumeCheckHalfMessage", "-i", id).startsWith("resumed"));
+            assertEquals(
+                    "transactions resumed: 0",
+                    mqadmin("resumeCheckHalfMessage", "-g", "Other").strip());
+            // It is given up again, and only its newest record counts.
+            await().atMost(Deadline.LONG)
+                    .until(
+                            () ->
+                                    mqadmin("resumeCheckHalfMessage", "-g", "T")
+                                            .strip()
+                                            .equals("transactions resumed: 1"));
         }
     }
 

@@ -10,4 +10,7 @@ import io.apogeemq.remoting.command.BoundHeader;
  */
 public record ResumeCheckHalfMessageRequestHeader(
         @Wire.Sparse String topic, String msgId) // offset id
-        implements BoundHeader {}
+        implements BoundHeader {
+    /** The remark of a refusal. Its code is that of others too. */
+    public static final String ALREADY_RESUMED = "the transaction was already resumed";
+}
