@@ -124,7 +124,7 @@ final class LogEnd {
         try {
             file.append(full.content(), (int) (full.start() - file.firstOffset()));
             writtenOffset = full.end();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             writeFailed = true;
             gate.failStop("log file '" + file.path() + "' could not be written", e);
         }
@@ -207,7 +207,7 @@ final class LogEnd {
         try {
             file.write(filler, position);
             return true;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             writeFailed = true;
             gate.failStop("log file '" + file.path() + "' could not be closed", e);
             return false;
@@ -255,7 +255,7 @@ final class LogEnd {
         try {
             file.append(bytes, (int) (writtenOffset - file.firstOffset()));
             writtenOffset = end;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             writeFailed = true;
             gate.failStop("log file '" + file.path() + "' could not be written", e);
             throw e;

@@ -568,7 +568,10 @@ public final class StoreOpener {
         long derivedBelow = derived.completeBelow(plan.writtenBelow());
         long missing = derived.queuesFrom();
         long from = derived.firstMissing(missing);
-        boolean endsAtZeros = plan.isClean() || before.isLogNew();
+        // A clean stop leaves no file behind the end, but a copy of a running log has one.
+        boolean isAsLeft =
+                plan.isClean() && before.segments().last().firstOffset() <= found.flushedOffset();
+        boolean endsAtZeros = isAsLeft || before.isLogNew();
         long end = recovery.findEnd(Math.min(plan.scanFrom(), from), from, missing, endsAtZeros);
         // The last crash can't have damaged flushed data, which is already in the queues.
         long whole = Math.min(damage.firstOffset(found.flushedOffset()), end);
@@ -592,7 +595,7 @@ public final class StoreOpener {
         reportLoss(found, end, damage);
         derived.truncateIndex(end);
         MappedFileQueue segments = before.segments();
-        if (!plan.isClean() || end != found.flushedOffset()) {
+        if (!isAsLeft || end != found.flushedOffset()) {
             recovery.cut(end);
             long unflushedFrom = Math.max(plan.scanFrom(), Math.min(found.flushedOffset(), end));
             force(segments, unflushedFrom, end, before.lastStop().crashed());
