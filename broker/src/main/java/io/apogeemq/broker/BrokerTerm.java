@@ -272,7 +272,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new PullFeature(
                             core,
                             subscriptions.sieves(),
-                            new AskedSubscriptions(host, groups.absent(), isElected),
+                            new AskedSubscriptions(host, groups.absent()),
                             () -> config.pull(),
                             flow,
                             replication::slavesRead);
@@ -287,7 +287,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             deadLetters.carryWith(delays, transactions, copyJobs::heldFrom);
             new GrowthFeature(core);
             var lookup = new LookupFeature(core, delays, transactions, pops, letters);
-            new QueryFeature(host, state, this::masterAtThisSite, lookup::delayed);
+            new QueryFeature(
+                    host, state, this::masterAtThisSite, lookup::delayed, lookup::delivered);
             var otherSite = new Rejoining(host, site);
             follower =
                     new FollowerFeature(

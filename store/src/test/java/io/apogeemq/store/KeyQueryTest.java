@@ -12,10 +12,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.store.index.IndexConfig;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,5 +202,47 @@ class KeyQueryTest {
                 store.query(new KeyQuery("t", "none", false, 1, 1, 0, 1)).orElseThrow()) {
             return result.indexPhysicalOffset();
         }
+    }
+
+    @Test
+    void findsOldMessagesOfAKeyThatManyLaterOnesHave() {
+        var clock = new ManualClock();
+        try (MessageStore store = open(large(), clock)) {
+            append(store, "t", "", "hot", "first");
+            long end = clock.millis();
+            clock.advance(Duration.ofSeconds(1));
+            appendMany(store, "hot");
+
+            assertEquals(List.of("first"), find(store, "t", "hot", 10, 0, end));
+        }
+    }
+
+    @Test
+    void saysThatItsLimitHasEndedASearch() {
+        try (MessageStore store = open(large(), CLOCK)) {
+            append(store, "t", "", "Aa", "first");
+            appendMany(store, "BB"); // the same hash
+
+            for (String key : List.of("Aa", "BB")) {
+                var query = new KeyQuery("t", key, false, 10, 1 << 20, 0, Long.MAX_VALUE);
+                try (var result = store.query(query).orElseThrow()) {
+                    assertEquals(key.equals("Aa"), result.isCut());
+                }
+            }
+        }
+    }
+
+    private StoreConfig large() {
+        return config(root).toBuilder()
+                .sizes(8 << 20, 1_000_000, 16 * 1024)
+                .index(new IndexConfig(true, 50, 200_000))
+                .build();
+    }
+
+    private static void appendMany(MessageStore store, String key) {
+        for (int i = 0; i < 110_000; i++) {
+            append(store, "t", "", key, "later");
+        }
+        awaitIndexed(store);
     }
 }

@@ -42,13 +42,10 @@ public final class AskedSubscriptions {
 
     private final Clock clock;
     private final AbsentMembers absent;
-    private final boolean asksStrangers;
     private final Map<Connection, Map<String, Answer>> answers = new ConcurrentHashMap<>();
 
-    /** @param asksStrangers also in a group without absent members */
-    public AskedSubscriptions(FeatureHost host, AbsentMembers absent, boolean asksStrangers) {
+    public AskedSubscriptions(FeatureHost host, AbsentMembers absent) {
         this.absent = absent;
-        this.asksStrangers = asksStrangers;
         clock = host.clock();
         host.onDisconnect(this::forget);
         host.onStop("asked subscriptions", () -> answers.keySet().forEach(this::forget));
@@ -65,8 +62,7 @@ public final class AskedSubscriptions {
             }
         }
         Map<String, ConsumerData> former = absent.of(pull.consumerGroup());
-        if ((known == null || known.nextQuestion().hasPassed())
-                && (asksStrangers || !former.isEmpty())) {
+        if (known == null || known.nextQuestion().hasPassed()) {
             keep(pull.consumerGroup(), known == null ? List.of() : known.subscriptions(), reply);
             ask(pull.consumerGroup(), idsToTry(former.keySet(), reply.connection()), reply);
         }

@@ -171,7 +171,7 @@ final class ClientRelay {
                             + msgId
                             + "' here");
         }
-        return RealQueue.of(found.get(), "", store);
+        return RealQueue.of(found.get(), "", store, any -> Optional.empty());
     }
 
     private static void relay(ConsumerMember member, RemotingCommand request, Reply reply) {

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.lookup;
 
+import io.apogeemq.broker.query.QueryMessageProcessor;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -35,9 +36,11 @@ final class Copies {
     /** In log order. */
     List<Stored> find(KeyQuery query) {
         try (QueryResult found = store.query(query).orElse(null)) {
-            return found == null
-                    ? List.of()
-                    : found.records().stream().map(SourceRecord::of).map(Stored::of).toList();
+            if (found == null) {
+                return List.of();
+            }
+            QueryMessageProcessor.requireWhole(found);
+            return found.records().stream().map(SourceRecord::of).map(Stored::of).toList();
         }
     }
 

@@ -63,6 +63,16 @@ final class DelayedMatches {
         return List.copyOf(found.values());
     }
 
+    Optional<byte[]> delivered(SourceRecord parked) {
+        Stored now = copies.current(Stored.of(parked));
+        return now.isParked() || copies.isOrphan(Stored.of(parked))
+                ? Optional.empty()
+                : SourceRecord.read(
+                        store,
+                        now.physicalOffset(),
+                        it -> it.encodedAsIn(it.topic(), it.queueId(), it.encodedProperties()));
+    }
+
     private List<Stored> candidates(KeyQuery query) {
         return TOPICS.stream()
                 .flatMap(topic -> copies.find(in(topic, query)).stream())

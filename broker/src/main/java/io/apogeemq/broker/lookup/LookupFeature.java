@@ -16,6 +16,7 @@ import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.store.query.KeyQuery;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds messages that wait, and tells the state and the history of any message. */
 public final class LookupFeature {
@@ -62,5 +63,10 @@ public final class LookupFeature {
     /** The delayed messages that still wait, as they would be in their topic; may wait for the disk. */
     public List<SourceRecord> delayed(KeyQuery query) {
         return delayed.find(query);
+    }
+
+    /** The record that a parked one has become in its topic; may wait for the disk. */
+    public Optional<byte[]> delivered(SourceRecord parked) {
+        return delayed.delivered(parked);
     }
 }

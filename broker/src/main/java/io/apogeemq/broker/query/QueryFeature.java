@@ -22,9 +22,10 @@ public final class QueryFeature {
             FeatureHost host,
             StateFeature state,
             Supplier<Optional<String>> master,
-            Function<KeyQuery, List<SourceRecord>> delayed) {
+            Function<KeyQuery, List<SourceRecord>> delayed,
+            Function<SourceRecord, Optional<byte[]>> delivered) {
         Supplier<HostAddress> present = () -> PresentHost.of(host, master.get());
-        var byId = new ViewMessageProcessor(host.store(), state.journal(), present);
+        var byId = new ViewMessageProcessor(host.store(), state.journal(), present, delivered);
         var byKey = new QueryMessageProcessor(host.store(), state.journal(), present, delayed);
         host.serve(
                 VIEW_MESSAGE_BY_ID,

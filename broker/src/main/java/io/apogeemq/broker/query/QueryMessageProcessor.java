@@ -115,12 +115,21 @@ public final class QueryMessageProcessor {
             return;
         }
         try (QueryResult result = found.get()) {
+            requireWhole(result);
             List<SourceRecord> newest = newest(waiting, result, max);
             int bytes = newest.stream().mapToInt(SourceRecord::recordBytes).sum();
             Matches older = beyondLog(store, inArchive, max, newest.size(), bytes);
             journal.catchUpFor(reply.rights());
             reply.rights().requireReading(header.topic());
             reply.send(answer(header, older, newest, result, reply.rights(), request.mayBeOurs()));
+        }
+    }
+
+    /** Tools take an answer with fewer messages than they have asked for as complete. */
+    public static void requireWhole(QueryResult result) {
+        if (result.isCut()) {
+            throw RequestRefused.illegalOperation(
+                    "the search has met its limit, because too many messages have this key or its hash: name a shorter time, or search by offset id");
         }
     }
 

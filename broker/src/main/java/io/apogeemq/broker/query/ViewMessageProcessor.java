@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -36,9 +37,14 @@ public final class ViewMessageProcessor {
     private final MessageStore store;
     private final StateJournal journal;
     private final Supplier<HostAddress> presentHost;
+    private final Function<SourceRecord, Optional<byte[]>> delivered;
 
     public ViewMessageProcessor(
-            MessageStore store, StateJournal journal, Supplier<HostAddress> presentHost) {
+            MessageStore store,
+            StateJournal journal,
+            Supplier<HostAddress> presentHost,
+            Function<SourceRecord, Optional<byte[]>> delivered) {
+        this.delivered = delivered;
         this.presentHost = presentHost;
         this.journal = requireNonNull(journal, "journal");
         this.store = requireNonNull(store, "store");
@@ -125,7 +131,11 @@ public final class ViewMessageProcessor {
                         : PresentHost.in(
                                 List.of(
                                         ByteBuffer.wrap(
-                                                RealQueue.of(found.get(), asked.topic(), store))),
+                                                RealQueue.of(
+                                                        found.get(),
+                                                        asked.topic(),
+                                                        store,
+                                                        delivered))),
                                 presentHost.get()));
     }
 }

@@ -11,6 +11,8 @@ import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -21,10 +23,13 @@ import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -284,6 +289,30 @@ class PullAnswersTest {
                         RequestCode.QUERY_CONSUMER_OFFSET,
                         new QueryConsumerOffsetRequestHeader("Beat", "CdA", 0, false));
         assertEquals(5, offset.number("offset"));
+    }
+
+    /** Apache's client raises the version after a rebalance, and may skip the heartbeat that would tell. */
+    @Test
+    void asksAConsumerWhoseSubscriptionIsNewerThanItsHeartbeat() {
+        heartbeat("Beat", "CdA", "odd", 7);
+        var asked = new CompletableFuture<Void>();
+        var table =
+                ProcessorTable.builder()
+                        .on(
+                                RequestCode.GET_CONSUMER_RUNNING_INFO,
+                                (request, reply) -> asked.complete(null))
+                        .build();
+
+        try (var consumer =
+                new RemotingClient(
+                        ClientConfig.DEFAULT, broker.loops(), table, ConnectionListener.NONE)) {
+            var pull = RemotingCommand.request(RequestCode.PULL_MESSAGE, beat("CdA", 8, 0, 0));
+
+            assertEquals(
+                    ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                    BrokerFixture.get(broker.callAsync(consumer, pull)).code());
+            BrokerFixture.get(asked);
+        }
     }
 
     private static PullMessageRequestHeader beat(

@@ -194,6 +194,22 @@ class QueryMessageTest {
         assertEquals("T 0 1", shown.topic() + " " + shown.queueId() + " " + shown.queueOffset());
     }
 
+    /** Apache's tools call it consumed only if its queue offset is below that of the group. */
+    @Test
+    void aDeliveredMessageOpenedByTheIdOfItsSendHasItsPlaceInTheQueue() throws IOException {
+        Answer sent = broker.send("T", 0, "DELAY\u00011\u0002UNIQ_KEY\u0001ID1\u0002");
+        broker.awaitVisible("T", 0, 1);
+        awaitFound("ID1");
+        send("ID2", "later", "two");
+        awaitFound("later");
+
+        MessageExt shown =
+                viewAsRelease49(MessageId.parse(sent.fields().get("msgId")).physicalOffset());
+
+        assertEquals("T", shown.topic());
+        assertEquals(0, shown.queueOffset());
+    }
+
     private MessageExt viewAsRelease49(long offset) throws IOException {
         byte[] header =
                 "{\"code\":33,\"version\":407,\"opaque\":1,\"extFields\":{\"offset\":\"%d\"}}"

@@ -151,11 +151,12 @@ public final class IndexSearch {
         if (fits && !wanted.visitor().test(entry.physicalOffset())) {
             return false;
         }
-        if (++looked >= MAX_ENTRIES) {
-            log.warn("search stopped early, too many messages have this key entries={}", looked);
-            return false;
-        }
-        return true;
+        return ++looked < MAX_ENTRIES;
+    }
+
+    /** Whether its limit has ended the search. */
+    public boolean isCut() {
+        return looked >= MAX_ENTRIES;
     }
 
     /** Store time of the newest indexed record; 0 if the index is empty. */

@@ -28,8 +28,7 @@ public final class MessageQuery {
     private static final byte[] KEYS = PropertyKeys.KEYS.getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * Maximum number of rejected candidates per query; only hash collisions made on purpose reach
-     * it.
+     * Records of the wanted time that a query reads in vain, because another key has the same hash.
      */
     private static final int MAX_CANDIDATES = 100_000;
 
@@ -63,7 +62,8 @@ public final class MessageQuery {
         return new QueryResult(
                 new ArrayList<>(found.records),
                 search.lastTimestamp(),
-                Math.max(0, search.lastPhysicalOffset()));
+                Math.max(0, search.lastPhysicalOffset()),
+                search.isCut() || found.candidates >= MAX_CANDIDATES);
     }
 
     /** A running search; confined to its thread. */
@@ -91,7 +91,7 @@ public final class MessageQuery {
             before = physicalOffset;
             long stored = reader.storeTimestampAt(physicalOffset, MessageReader.NO_TIME);
             if (stored < query.beginTimestamp() || stored > query.endTimestamp()) {
-                return ++candidates < MAX_CANDIDATES;
+                return true; // the index knows the time only to a minute
             }
             Optional<MappedSlice> record =
                     matching(reader.record(physicalOffset).flatMap(reader::firstOf))
@@ -101,6 +101,10 @@ public final class MessageQuery {
                 return ++candidates < MAX_CANDIDATES;
             }
             MappedSlice slice = record.get();
+            if (reader.hasExpired(scanner)) {
+                slice.close();
+                return true;
+            }
             if (!records.isEmpty() && bytes + slice.length() > query.mostBytes()) {
                 slice.close();
                 return false;
@@ -132,8 +136,7 @@ public final class MessageQuery {
                             topic.length)) {
                 return false;
             }
-            return (isUniqueKey() || (!query.uniqueOnly() && isOneOfKeys()))
-                    && !reader.hasExpired(scanner);
+            return isUniqueKey() || (!query.uniqueOnly() && isOneOfKeys());
         }
 
         private boolean isUniqueKey() {

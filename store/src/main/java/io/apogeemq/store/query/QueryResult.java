@@ -11,8 +11,10 @@ import java.util.List;
  * @param records one slice for each message
  * @param indexTimestamp store time of the newest indexed message; 0 if there is none
  * @param indexPhysicalOffset physical offset of that message; 0 if there is none
+ * @param isCut whether a limit has ended the search, so that older messages may be missing
  */
-public record QueryResult(List<MappedSlice> records, long indexTimestamp, long indexPhysicalOffset)
+public record QueryResult(
+        List<MappedSlice> records, long indexTimestamp, long indexPhysicalOffset, boolean isCut)
         implements AutoCloseable {
 
     public QueryResult {
