@@ -141,7 +141,8 @@ final class BatchCopier {
             return Selection.NoCopy.NOT_SELECTED;
         }
         Selection.Choice choice = selection.choose(message, queueOffset);
-        return choice instanceof Selection.Copied && !letters.hasRoomFor(state)
+        return (choice instanceof Selection.Copied || choice == Selection.NoCopy.ONLY_COUNTED)
+                        && !letters.hasRoomFor(state)
                 ? new Selection.Impossible(LetterTable.FULL)
                 : choice;
     }

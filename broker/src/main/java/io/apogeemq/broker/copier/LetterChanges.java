@@ -27,6 +27,8 @@ final class LetterChanges {
         NONE,
         /** The letters become redriven here. */
         REDRIVE,
+        /** As {@link #REDRIVE}, but only to learn whether the table would have room. */
+        DRY_RUN,
         /** The letters become redriven on another broker. */
         FETCH,
         /** The copies get the states of their originals, which become moved. */
@@ -63,7 +65,11 @@ final class LetterChanges {
         }
         RedriveOrder order = spec.redrive().get().order();
         if (order.dryRun()) {
-            return Kind.NONE;
+            return order.openOnly()
+                            && !order.fetches()
+                            && !order.filter().equals(DeadLetterFilter.ALL)
+                    ? Kind.DRY_RUN
+                    : Kind.NONE;
         }
         return order.fetches() ? Kind.FETCH : Kind.REDRIVE;
     }
@@ -87,6 +93,7 @@ final class LetterChanges {
     boolean hasRoomFor(LetterState state) {
         boolean isPromised =
                 (kind == Kind.REDRIVE && isOpenOnly && !isOfAll)
+                        || kind == Kind.DRY_RUN
                         || stateOfCopy(state) != LetterState.OPEN;
         return !isPromised || table.hasRoom(topic, rangesOnTheirWay + here.size() + 2, isOfAll);
     }
@@ -108,7 +115,7 @@ final class LetterChanges {
     /** The message at this place of the source has a copy. Call in the order of the queue. */
     void counted(int queueId, long queueOffset) {
         if (queueId == 0 && kind != Kind.NONE) {
-            (kind == Kind.REDRIVE ? here : atSource)
+            (kind == Kind.REDRIVE || kind == Kind.DRY_RUN ? here : atSource)
                     .add(
                             queueOffset,
                             queueOffset + 1,
@@ -118,6 +125,9 @@ final class LetterChanges {
 
     /** Takes the changes on this broker so far. The result makes their entries, under the lock of the journal. */
     Supplier<List<StateEntry>> take() {
+        if (kind == Kind.DRY_RUN) {
+            return List::of;
+        }
         LetterStates taken = here.build();
         here = new LetterStates.Builder();
         rangesOnTheirWay = taken.size();

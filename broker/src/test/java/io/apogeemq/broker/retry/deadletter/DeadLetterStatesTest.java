@@ -197,10 +197,14 @@ class DeadLetterStatesTest {
         broker.awaitVisible(TOPIC, 0, letters);
 
         Answer refused = request(Dismissal.of(key("k0")));
+        RedriveStatus dry =
+                redrive(new RedriveOrder("G", key("k1"), "Orders", 100_000, true).ofOpenLetters());
         RedriveStatus part = redrive(order(key("k1")).ofOpenLetters());
 
         assertTrue(refused.remark().contains("dismiss all open ones"), refused.remark());
         assertTrue(part.skipped() > 0 && part.problem().equals(LetterTable.FULL), part::toString);
+        assertEquals(part.skipped(), dry.skipped(), 1, dry::toString);
+        assertEquals(part.problem(), dry.problem());
         assertEquals(part.sent(), queue().count(LetterState.REDRIVEN));
         assertEquals(letters - part.sent(), dismiss(DeadLetterFilter.ALL));
         assertEquals(0, queue().count(LetterState.OPEN));
