@@ -106,8 +106,7 @@ public final class NameServers {
 
         void askNext() {
             int count = list.addresses().size();
-            // A single one has had the whole time.
-            Optional<String> again = count > 1 ? late.take() : Optional.empty();
+            Optional<String> again = late.take();
             if (again.isEmpty() && asked == count && refusal == null) {
                 again = late.unfinished();
             }

@@ -34,8 +34,8 @@ record SplitCaller(Caller usual, Set<String> addresses, Caller other) implements
     }
 
     @Override
-    public boolean isFinishingHandshake(String address) {
-        return to(address).isFinishingHandshake(address);
+    public boolean isFinishingHandshake(String address, Duration time) {
+        return to(address).isFinishingHandshake(address, time);
     }
 
     @Override

@@ -70,7 +70,7 @@ class ColdNameServersTest {
                     }
 
                     @Override
-                    public boolean isFinishingHandshake(String address) {
+                    public boolean isFinishingHandshake(String address, Duration time) {
                         return !areHung && clock.nanoTime() < openNanos.get(address);
                     }
 

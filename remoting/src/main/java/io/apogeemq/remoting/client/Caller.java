@@ -29,8 +29,8 @@ public interface Caller extends AutoCloseable {
         return false;
     }
 
-    /** Whether the server has answered a TLS handshake that has not ended yet. It ends within 10 seconds. */
-    default boolean isFinishingHandshake(String address) {
+    /** Whether a TLS handshake is under way that the server has answered, or that this process could begin only within this time. */
+    default boolean isFinishingHandshake(String address, Duration time) {
         return false;
     }
 

@@ -97,9 +97,9 @@ final class ConnectionPool {
                 && System.nanoTime() - known.endedNanos() < time.toNanos();
     }
 
-    boolean isFinishingHandshake(String address) {
+    boolean isFinishingHandshake(String address, Duration time) {
         Opening known = byAddress.get(address);
-        return known != null && known.isFinishingHandshake();
+        return known != null && known.isFinishingHandshake(time);
     }
 
     /** Forgets a connection whose server is shutting down; calls in flight on it complete. */
@@ -169,7 +169,9 @@ final class ConnectionPool {
         if (tls == null) {
             return connect(socket, address, channel -> {});
         }
+        opened.notePreparation(Duration.ofSeconds(30)); // a cold JVM on a busy machine
         return tls.handshake(peer.host(), peer.port(), loops.allocator(), opened::noteAnswer)
+                .whenComplete((handshake, failure) -> opened.notePreparation(Duration.ZERO))
                 .thenCompose(
                         handshake ->
                                 connect(socket, address, handshake::addTo)

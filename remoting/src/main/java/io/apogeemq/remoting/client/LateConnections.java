@@ -32,10 +32,9 @@ public final class LateConnections {
 
     /** Returns each such server once. */
     public Optional<String> take() {
-        for (var failed : halfTimeNanos.entrySet()) {
-            Duration since = Duration.ofNanos(clock.nanoTime() - failed.getValue());
-            if (caller.hasConnectedWithin(failed.getKey(), since) && taken.add(failed.getKey())) {
-                return Optional.of(failed.getKey());
+        for (String failed : halfTimeNanos.keySet()) {
+            if (caller.hasConnectedWithin(failed, sinceHalfTime(failed)) && taken.add(failed)) {
+                return Optional.of(failed);
             }
         }
         return Optional.empty();
@@ -44,7 +43,14 @@ public final class LateConnections {
     /** For when all have failed: a server whose handshake this process has yet to finish, as on a busy machine. */
     public Optional<String> unfinished() {
         return halfTimeNanos.keySet().stream()
-                .filter(it -> !taken.contains(it) && caller.isFinishingHandshake(it))
+                .filter(
+                        it ->
+                                !taken.contains(it)
+                                        && caller.isFinishingHandshake(it, sinceHalfTime(it)))
                 .findFirst();
+    }
+
+    private Duration sinceHalfTime(String address) {
+        return Duration.ofNanos(clock.nanoTime() - halfTimeNanos.get(address));
     }
 }

@@ -1,7 +1,9 @@
 package io.apogeemq.remoting.client;
 
 import io.apogeemq.remoting.transport.ChannelConnection;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -17,6 +19,7 @@ final class Opening extends CompletableFuture<ChannelConnection> {
     private volatile boolean isDrained; // both are written under this lock
     private volatile long endedNanos;
     private volatile boolean isAnswered;
+    private volatile OptionalLong preparedNanos = OptionalLong.empty();
 
     Opening() {
         whenComplete((connection, failure) -> drain());
@@ -43,8 +46,15 @@ final class Opening extends CompletableFuture<ChannelConnection> {
         isAnswered = true;
     }
 
-    boolean isFinishingHandshake() {
-        return isAnswered && !isDrained;
+    /** This process needs at most so much longer until it can begin a handshake. */
+    void notePreparation(Duration left) {
+        preparedNanos = OptionalLong.of(System.nanoTime() + left.toNanos());
+    }
+
+    boolean isFinishingHandshake(Duration time) {
+        boolean beganLate =
+                preparedNanos.stream().anyMatch(it -> System.nanoTime() - it < time.toNanos());
+        return (isAnswered || beganLate) && !isDrained;
     }
 
     /** Valid once it is drained. */

@@ -146,8 +146,8 @@ public final class RemotingClient implements Caller {
     }
 
     @Override
-    public boolean isFinishingHandshake(String address) {
-        return connections.isFinishingHandshake(address);
+    public boolean isFinishingHandshake(String address, Duration time) {
+        return connections.isFinishingHandshake(address, time);
     }
 
     @Override

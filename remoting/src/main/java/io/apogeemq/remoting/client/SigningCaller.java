@@ -36,8 +36,8 @@ record SigningCaller(Caller unsigned, Supplier<Credentials> credentials) impleme
     }
 
     @Override
-    public boolean isFinishingHandshake(String address) {
-        return unsigned.isFinishingHandshake(address);
+    public boolean isFinishingHandshake(String address, Duration time) {
+        return unsigned.isFinishingHandshake(address, time);
     }
 
     @Override

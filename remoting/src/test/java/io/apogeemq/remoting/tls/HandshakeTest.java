@@ -196,13 +196,14 @@ class HandshakeTest {
             sockets.add(client);
             port = echo.port();
             Socket server = send(readRecord(client));
-            assertFalse(secure.isFinishingHandshake(address));
+            assertFalse(secure.isFinishingHandshake(address, Duration.ZERO));
+            assertTrue(secure.isFinishingHandshake(address, Duration.ofHours(1)), "it began late");
 
             client.getOutputStream().write(readRecord(server));
-            await().until(() -> secure.isFinishingHandshake(address));
+            await().until(() -> secure.isFinishingHandshake(address, Duration.ZERO));
 
             client.close();
-            await().until(() -> !secure.isFinishingHandshake(address));
+            await().until(() -> !secure.isFinishingHandshake(address, Duration.ZERO));
         }
     }
 
