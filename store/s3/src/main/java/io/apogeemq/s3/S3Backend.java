@@ -38,7 +38,12 @@ public final class S3Backend implements ObjectStore.S3 {
                         // Many compatible servers reject the SDK's own checksums and chunks.
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                        .serviceConfiguration(it -> it.chunkedEncodingEnabled(false));
+                        // After "Expect: 100-continue", the JDK drops the body of a refusal, with
+                        // its code.
+                        .serviceConfiguration(
+                                it ->
+                                        it.chunkedEncodingEnabled(false)
+                                                .expectContinueEnabled(false));
         try {
             if (!location.endpoint().isEmpty()) {
                 client.endpointOverride(URI.create(location.endpoint()))

@@ -242,4 +242,24 @@ class BucketTest {
         assertTrue(failure.getMessage().contains(advice), failure.getMessage());
         assertFalse(failure.getMessage().contains(SECRET));
     }
+
+    /** With that header, the JDK would drop the body of the answer. */
+    @Test
+    void aLargeUploadLearnsWhyItIsRefused() {
+        List<String> expected = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            script.add(
+                    exchange -> {
+                        expected.addAll(
+                                exchange.getRequestHeaders().getOrDefault("Expect", List.of()));
+                        answer(exchange, 403, "<Error><Code>RequestTimeTooSkewed</Code></Error>");
+                    });
+        }
+
+        IOException failure =
+                assertThrows(IOException.class, () -> bucket.put("a", List.of(new byte[2 << 20])));
+
+        assertEquals(List.of(), expected);
+        assertTrue(failure.getMessage().contains("clock"), failure.getMessage());
+    }
 }

@@ -92,6 +92,9 @@ record BackupRoom(Path parent, Disks disks, Consumer<String> warnings) implement
                 boolean isOwn = Files.isSameFile(directory, own.directory());
                 var folder = new BackupFolder(directory);
                 if (!isOwn) {
+                    if (!new Kept(folder, Set.of()).isOf(cluster)) {
+                        continue; // another cluster's run may need its lock and its partial file
+                    }
                     locks.add(folder.lock());
                 }
                 folder.deletePartial();

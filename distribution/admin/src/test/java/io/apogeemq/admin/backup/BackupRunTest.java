@@ -31,6 +31,7 @@ import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -176,12 +177,17 @@ class BackupRunTest {
         BackupFolder foreign =
                 copyOfBackups("foreign", Map.of(Manifest.CLUSTER_NAME, "Other"), 1, 2);
 
+        Path ofForeignRun = Files.write(foreign.directory().resolve("partial"), new byte[1]);
+
         leaveRoom(-10L * FILE_BYTES);
         assertRefused("enlarge it");
         assertEquals(1, unfinished.chunks().size(), "nothing is deleted in vain");
 
         leaveRoom(-1);
+        Closeable foreignRun = foreign.lock();
         backUp(ALL, false);
+        foreignRun.close();
+        assertTrue(Files.exists(ofForeignRun));
         assertEquals(List.of(), unfinished.chunks());
         assertEquals(Set.of(1, 2, 3, 4), folder.numbers());
 
