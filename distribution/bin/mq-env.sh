@@ -191,10 +191,11 @@ can_run_in() (
     chmod u+x "$probe" && "$probe"
 ) 2>/dev/null
 
-# Suppresses the warnings of Java 24 and newer about Netty's native transport.
+# Suppresses the warnings of newer Javas about Netty's native transport, and about the controller's change of Ratis' timeouts.
 native_access() {
     feature=$(java_feature)
     [ "${feature:-17}" -lt 24 ] || echo --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    [ "${feature:-17}" -lt 26 ] || echo --enable-final-field-mutation=ALL-UNNAMED
 }
 
 # Lets the JVM tidy up every ten seconds instead of five times a second. A later Java may refuse these options.

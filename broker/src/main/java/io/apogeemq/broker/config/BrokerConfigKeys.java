@@ -320,7 +320,8 @@ public final class BrokerConfigKeys {
     public static final ConfigKey IO_THREADS =
             ConfigKey.integer("ioThreads")
                     .range(0, 64)
-                    .means("threads for connections; 0: one fewer than the cores, from 1 to 8")
+                    .means(
+                            "threads for connections; 0: one for each core, but a broker leaves one core free")
                     .build();
     public static final ConfigKey FLUSH_DISK_TYPE =
             ConfigKey.oneOf("flushDiskType", List.of(FlushMode.ASYNC_FLUSH, FlushMode.SYNC_FLUSH))

@@ -32,7 +32,7 @@ public final class BrokerMain implements ServerProgram {
     /** Why a broker is not ready while it is created, which may take minutes after a crash. */
     static final String STARTING = "opening and recovering the store";
 
-    private static final int MAX_IO_THREADS = 8;
+    private static final int MAX_IO_THREADS = 64;
 
     private static final Set<ConfigKey> IMPORTANT =
             Set.of(
@@ -218,11 +218,6 @@ public final class BrokerMain implements ServerProgram {
                 values.enumOf(BrokerConfigKeys.IO_TRANSPORT, EventLoops.Transport.class),
                 values,
                 warn);
-    }
-
-    /** For a process without a store. */
-    static int ioThreadCount() {
-        return Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors());
     }
 
     /**

@@ -55,7 +55,10 @@ final class ProxyKeys {
         ConfigSchema.Builder schema =
                 ConfigSchema.builder()
                         .add(MODE, NAMESRV_ADDR, CLUSTER, GRPC_PORT, SHARED_PORT)
-                        .add(BrokerConfigKeys.BIND_ADDRESS, BrokerConfigKeys.MAX_MESSAGE_SIZE)
+                        .add(
+                                BrokerConfigKeys.BIND_ADDRESS,
+                                BrokerConfigKeys.MAX_MESSAGE_SIZE,
+                                BrokerConfigKeys.IO_THREADS)
                         .add(AccessKeys.AUTHENTICATION_ENABLED, AccessKeys.AUTHORIZATION_ENABLED)
                         .add(ENABLE_ACL, AccessKeys.INNER_CREDENTIALS)
                         .add(AccessKeys.TRUSTED_BALANCER_ADDRESSES)

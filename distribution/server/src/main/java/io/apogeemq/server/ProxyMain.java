@@ -90,7 +90,9 @@ public final class ProxyMain implements ServerProgram {
         EventLoops loops =
                 TlsStart.ioThreads(
                         start,
-                        BrokerMain.ioThreadCount(),
+                        // Without a store, no core needs to stay free.
+                        BrokerMain.ioThreadCount(
+                                values, Runtime.getRuntime().availableProcessors() + 1),
                         values,
                         () -> settings(start, shownAtTheStart -> {}));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "loading gRPC"));

@@ -58,7 +58,7 @@ class BrokerMainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1, 1", "0, 2, 1", "0, 4, 3", "0, 64, 8", "12, 2, 12"})
+    @CsvSource({"0, 1, 1", "0, 2, 1", "0, 4, 3", "0, 32, 31", "0, 128, 64", "12, 2, 12"})
     void leavesOneCoreFreeOfIoThreadsUnlessToldOtherwise(String setting, int cores, int threads) {
         ConfigValues values =
                 BrokerConfigKeys.SCHEMA.resolver().words(List.of("ioThreads=" + setting)).resolve();

@@ -39,8 +39,8 @@ final class RatisSettings {
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("64KB");
 
     private static final String FIXED_TIMEOUT =
-            "the election timeout can't adapt, so busy controllers may find no leader; use Java 17 to 25, or on a later one"
-                    + " add --enable-final-field-mutation=ALL-UNNAMED to JAVA_OPT";
+            "the election timeout can't adapt, so busy controllers may find no leader; start Java 26 or later"
+                    + " with --enable-final-field-mutation=ALL-UNNAMED, as our scripts do";
 
     private RatisSettings() {}
 
