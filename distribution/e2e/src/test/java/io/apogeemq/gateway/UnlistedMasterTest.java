@@ -13,8 +13,11 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.replication.BrokerGroup;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,8 +28,9 @@ class UnlistedMasterTest {
 
     @Test
     void settlementsReachItAndOnlyItCallsALeaseGone() {
-        try (var cluster = new GatewayCluster(directory, Credentials.NONE)) {
-            BrokerServer a = cluster.master("a", "registerNameServerPeriod=60000");
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE);
+                var elsewhere = new BrokerGroup(directory.resolve("elsewhere"))) {
+            BrokerServer a = cluster.master("a");
             BrokerServer b = cluster.master("b");
             cluster.topic("T", 1, a);
             cluster.topic("Other", 1, a);
@@ -40,18 +44,34 @@ class UnlistedMasterTest {
                 var held = receiving("G", "T", "a").setAutoRenew(true);
                 List<Message> got = holding.receive(held, 4);
                 assertCode(Code.OK, settling.route("Other").getStatus());
-                cluster.servers.unlist(a, "a");
+                cluster.admin
+                        .cluster()
+                        .updateBrokerConfig(
+                                a.address(), Map.of("namesrvAddr", elsewhere.nameServers()));
+                Deadline.await(
+                        () -> {
+                            cluster.servers.unlist(a, "a");
+                            return cluster.admin.topics().findRoute("T").isEmpty();
+                        },
+                        () -> "it stays listed");
 
                 assertCode(Code.OK, settling.ack("G", "T", handle(got.get(0))).getStatus());
                 assertCode(Code.OK, settling.change("G", "T", handle(got.get(1)), 1).getStatus());
                 String id = got.get(2).getSystemProperties().getMessageId();
                 assertCode(Code.OK, settling.deadLetter("G", "T", handle(got.get(2)), id));
 
-                cluster.awaitStored("%DLQ%G", 1);
+                Deadline.await(
+                        () ->
+                                cluster.admin
+                                                .cluster()
+                                                .contents(a.address())
+                                                .nextOffset("%DLQ%G", 0)
+                                        == 1,
+                        () -> "no dead letter");
                 assertEquals(List.of("again"), bodies(holding.receive(held, 1)));
 
                 cluster.admin.topics().delete(a.address(), "T");
-                cluster.admin.topics().deleteRoute("DefaultCluster", "T");
+
                 assertCode(
                         Code.TOPIC_NOT_FOUND,
                         settling.ack("G", "T", handle(got.get(3))).getStatus());
