@@ -183,6 +183,9 @@ class ConsumerPausesTest {
                     () -> {
                         send(1);
                         Receipt receipt = pop(1).get(0).receipt();
+                        // This disk also refuses allocated blocks, so a late record would stop the
+                        // store.
+                        cluster.pass(2);
                         fault.run();
                         cluster.pass(1);
 
