@@ -6,6 +6,8 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.RecordFormatException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,11 +40,25 @@ public final class ResumeTransaction {
         Targets masters = Targets.ofMasters(call, Optional.empty(), IfMissing.GO_ON);
         var resumed = new AtomicLong();
         masters.each(
-                it -> call.admin().transactions().resumeAll(it, group, resumed::incrementAndGet));
+                it -> {
+                    requireIndex(call, it);
+                    call.admin().transactions().resumeAll(it, group, resumed::incrementAndGet);
+                });
         call.answerMembers(
                 json -> json.member("count", resumed.get()),
                 out -> out.println("transactions resumed: " + resumed.get()));
         masters.requireAll();
+    }
+
+    private static void requireIndex(Invocation call, String address) {
+        if ("false"
+                .equals(call.admin().cluster().visibleConfig(address).get("messageIndexEnable"))) {
+            throw new MqException(
+                    ErrorCategory.CALLER,
+                    "broker "
+                            + address
+                            + " has no key index, so it can't tell what was resumed before: name each transaction with --msgId");
+        }
     }
 
     private static void resumeOne(Invocation call) {
