@@ -172,7 +172,15 @@ class ConsumerPausesTest {
     void neitherAFullDiskNorTooFewReplicasRefuseAnAcknowledgement() {
         List<Runnable> faults =
                 List.of(
-                        () -> cluster.brokers.forEach(it -> it.disk().setFull(true)),
+                        () -> {
+                            // The slaves come first, or the master would hand over to one that has
+                            // yet to notice.
+                            cluster.brokers.stream()
+                                    .filter(it -> it != master)
+                                    .forEach(it -> it.disk().setFull(true));
+                            cluster.pass(2);
+                            master.disk().setFull(true);
+                        },
                         () ->
                                 cluster.brokers.stream()
                                         .filter(it -> it != master)
