@@ -151,7 +151,11 @@ public final class IndexSearch {
         if (fits && !wanted.visitor().test(entry.physicalOffset())) {
             return false;
         }
-        return ++looked < MAX_ENTRIES;
+        if (++looked >= MAX_ENTRIES) {
+            log.warn("search stopped early, too many messages have this key entries={}", looked);
+            return false;
+        }
+        return true;
     }
 
     /** Whether its limit has ended the search. */
