@@ -64,8 +64,9 @@ final class DelayedMatches {
     }
 
     Optional<byte[]> delivered(SourceRecord parked) {
-        Stored now = copies.current(Stored.of(parked));
-        return now.isParked() || copies.isOrphan(Stored.of(parked))
+        Stored sent = Stored.of(parked);
+        Stored now = copies.current(sent);
+        return now.isParked() || copies.isOrphan(sent)
                 ? Optional.empty()
                 : SourceRecord.read(
                         store,

@@ -39,13 +39,15 @@ final class LeasePages {
         return Math.min(leases.size(), span / OFFSETS + 2) * PAGE_BYTES;
     }
 
-    /** The same exactly, at the price of a look at each lease. */
+    /** The same exactly, at the price of a search for each page. */
     static long bytesInUse(Leases leases) {
-        return PAGE_BYTES
-                * leases.indexesFrom(0)
-                        .mapToLong(it -> leases.offset(it) / OFFSETS)
-                        .distinct()
-                        .count();
+        long bytes = 0;
+        for (int index = leases.first();
+                index != Leases.NONE;
+                index = leases.firstFrom((leases.offset(index) / OFFSETS + 1) * OFFSETS)) {
+            bytes += PAGE_BYTES;
+        }
+        return bytes;
     }
 
     void note(long offset) {

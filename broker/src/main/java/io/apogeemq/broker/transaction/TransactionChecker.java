@@ -192,7 +192,7 @@ final class TransactionChecker implements TimedWork {
                 : Optional.empty();
     }
 
-    /** All that is no question is left to the rounds. */
+    /** Only asks. The rounds give transactions up, move them and roll them back. */
     private void askIfOf(Object producer, HalfRecord half, TransactionConfig now) {
         whomToAsk(half, now)
                 .filter(it -> it.pacedAs(half).equals(producer))

@@ -2,6 +2,7 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -13,6 +14,7 @@ import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Operations on transactions. Threads and errors: see {@link AdminClient}. */
 public final class Transactions {
@@ -77,25 +79,20 @@ public final class Transactions {
      * @param onResumed runs for each of them
      */
     public void resumeAll(String brokerAddress, String producerGroup, Runnable onResumed) {
-        var queues =
-                new BrokerContents(calls, brokerAddress)
-                        .queues(TopicName.TRANSACTION_CHECK_EXHAUSTED);
-        queues.forEach(
-                (queue, range) ->
-                        new TopicReader(calls, queue, GroupName.TOOLS_CONSUMER, brokerAddress)
-                                .read(
-                                        queue,
-                                        range.minOffset(),
-                                        range.maxOffset(),
-                                        it -> {
-                                            if (it.property(PropertyKeys.PRODUCER_GROUP)
-                                                            .equals(Optional.of(producerGroup))
-                                                    && isResumedNow(
-                                                            brokerAddress, it.offsetMsgId())) {
-                                                onResumed.run();
-                                            }
-                                            return true;
-                                        }));
+        Predicate<MessageExt> resume =
+                it -> {
+                    if (it.property(PropertyKeys.PRODUCER_GROUP).equals(Optional.of(producerGroup))
+                            && isResumedNow(brokerAddress, it.offsetMsgId())) {
+                        onResumed.run();
+                    }
+                    return true;
+                };
+        var contents = new BrokerContents(calls, brokerAddress);
+        for (var queue : contents.queues(TopicName.TRANSACTION_CHECK_EXHAUSTED).entrySet()) {
+            var range = queue.getValue();
+            new TopicReader(calls, queue.getKey(), GroupName.TOOLS_CONSUMER, brokerAddress)
+                    .read(queue.getKey(), range.minOffset(), range.maxOffset(), resume);
+        }
     }
 
     private boolean isResumedNow(String brokerAddress, String offsetMsgId) {

@@ -130,6 +130,7 @@ class ImitatedSdksTest {
     @ParameterizedTest
     @CsvSource({
         "GOLANG,true,false,1",
+        "GOLANG,true,true,1",
         "DOTNET,true,true,1",
         "JAVA,true,true,5",
         "JAVA,false,true,1"
