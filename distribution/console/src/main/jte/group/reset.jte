@@ -38,12 +38,20 @@
         <div>
           <h2>${ui.t("group.reset.preview")}</h2>
           <p class="muted">${hasCounts ? ui.t("group.reset.would", moves.skipped(), moves.repeated()) : ui.t("group.broadcasting")}</p>
+          @if(moves.retries().orElse(0) > 0)
+            <p class="muted">${ui.t("group.reset.retries", moves.retries().getAsLong())}</p>
+          @elseif(moves.retries().isEmpty())
+            <p class="muted">${ui.t("group.reset.retriesUnknown")}</p>
+          @endif
         </div>
         @if(ui.policy().mayChange())
           <form class="toolbar" hx-post="${ui.here().path()}" hx-target="#moves" hx-sync="this:drop">
             <input type="hidden" name="topic" value="${moves.topic()}">
             <input type="hidden" name="plan" value="${moves.plan()}">
             <p class="form-error" role="alert"></p>
+            @if(moves.retries().orElse(1) > 0)
+              <label><input type="checkbox" name="dropRetries" value="true"> ${ui.t("group.reset.dropRetries")}</label>
+            @endif
             @template.ui.partial(ui = ui, problems = moves.problems())
             <button class="button primary ${moves.skipped() > 0 ? "danger" : ""}" id="apply" type="submit">${ui.t("group.reset.apply", input.group())}</button>
           </form>

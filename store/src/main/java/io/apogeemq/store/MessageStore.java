@@ -445,8 +445,13 @@ public final class MessageStore
 
     @Override
     public Optional<QueryResult> query(KeyQuery wanted) {
+        return query(wanted, any -> true);
+    }
+
+    /** The same among the records that a test accepts. The others don't fill the result. */
+    public Optional<QueryResult> query(KeyQuery wanted, Predicate<MappedSlice> isMeant) {
         parts.pipeline.awaitIndex();
-        return parts.query.map(q -> q.find(wanted));
+        return parts.query.map(q -> q.find(wanted, isMeant));
     }
 
     @Override

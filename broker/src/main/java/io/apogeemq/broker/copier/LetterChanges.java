@@ -51,25 +51,22 @@ final class LetterChanges {
         this.table = table;
         this.topic = job.spec().order().sourceTopic();
         this.redrive = job.spec().redrive();
-        this.kind = kindOf(job.spec());
+
         this.isOpenOnly = redrive.filter(it -> it.order().openOnly()).isPresent();
         this.isOfAll =
                 redrive.map(it -> it.order().filter().equals(DeadLetterFilter.ALL)).orElse(true);
+        this.kind = kindOf(job.spec());
         this.newestMillis = job.progress().closed().newestMillis();
         job.progress().closed().states().ranges(0, Long.MAX_VALUE).forEach(atSource::add);
     }
 
-    private static Kind kindOf(JobSpec spec) {
+    private Kind kindOf(JobSpec spec) {
         if (spec.redrive().isEmpty()) {
             return carriesLetters(spec.order()) ? Kind.CARRY : Kind.NONE;
         }
         RedriveOrder order = spec.redrive().get().order();
         if (order.dryRun()) {
-            return order.openOnly()
-                            && !order.fetches()
-                            && !order.filter().equals(DeadLetterFilter.ALL)
-                    ? Kind.DRY_RUN
-                    : Kind.NONE;
+            return isOpenOnly && !isOfAll && !order.fetches() ? Kind.DRY_RUN : Kind.NONE;
         }
         return order.fetches() ? Kind.FETCH : Kind.REDRIVE;
     }

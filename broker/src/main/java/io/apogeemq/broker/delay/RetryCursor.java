@@ -1,5 +1,6 @@
 package io.apogeemq.broker.delay;
 
+import io.apogeemq.broker.redelivery.Orphans;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -83,7 +84,7 @@ final class RetryCursor {
 
     private void report(SourceRecord record) {
         String target = record.property(PropertyKeys.REAL_TOPIC);
-        if (TopicName.isRetry(target) && !store.wasDeletedAfter(target, record.physicalOffset())) {
+        if (TopicName.isRetry(target) && !Orphans.contains(store, record)) {
             onRetry.accept(target, record);
         }
     }

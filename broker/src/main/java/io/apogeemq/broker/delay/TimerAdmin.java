@@ -1,5 +1,6 @@
 package io.apogeemq.broker.delay;
 
+import io.apogeemq.broker.redelivery.Orphans;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.message.PropertyKeys;
@@ -128,7 +129,7 @@ public final class TimerAdmin {
             SourceRecord message, long due, Predicate<String> isWanted, List<WaitingTimer> found) {
         String target = message.property(PropertyKeys.REAL_TOPIC);
         return isWanted.test(target)
-                && !store.wasDeletedAfter(target, message.physicalOffset())
+                && !Orphans.contains(store, message)
                 && found.add(
                         new WaitingTimer(
                                 target,
@@ -153,7 +154,7 @@ public final class TimerAdmin {
             String target = message.property(PropertyKeys.REAL_TOPIC);
             if (TimerMessages.isRecalled(message, due.recalled())
                     || Carried.isReplaced(message, due)
-                    || store.wasDeletedAfter(target, message.physicalOffset())) {
+                    || Orphans.contains(store, message)) {
                 return;
             }
             // The recall of a far timer waits in another second of the wheel.

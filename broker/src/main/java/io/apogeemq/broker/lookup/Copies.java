@@ -1,10 +1,12 @@
 package io.apogeemq.broker.lookup;
 
-import io.apogeemq.broker.query.QueryMessageProcessor;
+import io.apogeemq.broker.query.SearchGaps;
+import io.apogeemq.broker.redelivery.Orphans;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import java.util.Collections;
@@ -12,7 +14,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +26,7 @@ import java.util.stream.Stream;
 final class Copies {
     static final Comparator<Stored> LOG_ORDER = Comparator.comparingLong(Stored::physicalOffset);
 
-    /** All users share the internal topics, so many records with a key may be somebody else's. */
+    /** Far more than an answer has, because one message can have several records. */
     static final int MAX_RECORDS = 1000;
 
     static final int MAX_BYTES = 64 << 20;
@@ -34,12 +38,31 @@ final class Copies {
     }
 
     /** In log order. */
-    List<Stored> find(KeyQuery query) {
-        try (QueryResult found = store.query(query).orElse(null)) {
+    List<Stored> find(KeyQuery query, SearchGaps gaps) {
+        return find(query, any -> true, gaps::requireWhole);
+    }
+
+    /** The same for an internal topic. All users share it, so what others have there neither fills nor fails the search. */
+    List<Stored> parkedFor(Predicate<String> isTarget, KeyQuery query, SearchGaps gaps) {
+        return find(
+                query,
+                it -> isTarget.test(SourceRecord.of(it).addressedTopic()),
+                found -> {
+                    if (found.isCut()
+                            || found.lacksRoom()
+                            || found.records().size() >= query.mostMessages()) {
+                        gaps.add("older messages that wait may be missing: name a shorter time");
+                    }
+                });
+    }
+
+    private List<Stored> find(
+            KeyQuery query, Predicate<MappedSlice> isMeant, Consumer<QueryResult> check) {
+        try (QueryResult found = store.query(query, isMeant).orElse(null)) {
             if (found == null) {
                 return List.of();
             }
-            QueryMessageProcessor.requireWhole(found);
+            check.accept(found);
             return found.records().stream().map(SourceRecord::of).map(Stored::of).toList();
         }
     }
@@ -63,7 +86,7 @@ final class Copies {
         var query =
                 new KeyQuery(
                         topic, key, true, MAX_RECORDS, MAX_BYTES, storeTimestamp, Long.MAX_VALUE);
-        return find(query).stream();
+        return find(query, new SearchGaps()).stream();
     }
 
     /**
@@ -107,5 +130,10 @@ final class Copies {
     /** Whether its topic was deleted after it was stored. A new topic of that name may be somebody else's. */
     boolean isOrphan(Stored message) {
         return store.wasDeletedAfter(message.addressedTopic(), message.physicalOffset());
+    }
+
+    boolean isDropped(Stored parked) {
+        return Orphans.contains(
+                store, parked.addressedTopic(), parked::property, parked.physicalOffset());
     }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.broker.lookup;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.query.RealQueue;
+import io.apogeemq.broker.query.SearchGaps;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
@@ -41,11 +42,12 @@ final class DelayedMatches {
     }
 
     /** The newest ones, as they would be in their topic. */
-    List<SourceRecord> find(KeyQuery query) {
+    List<SourceRecord> find(KeyQuery query, SearchGaps gaps) {
         Deadline deadline = Deadline.after(MAX_TIME, clock);
         Map<Long, SourceRecord> found = new HashMap<>();
         long bytes = 0;
-        for (Stored parked : candidates(query)) {
+        int delivered = 0;
+        for (Stored parked : candidates(query, gaps)) {
             Stored now = copies.current(parked);
             if (TOPICS.contains(now.topic()) && !found.containsKey(now.physicalOffset())) {
                 Optional<SourceRecord> shown =
@@ -54,9 +56,12 @@ final class DelayedMatches {
                 shown.ifPresent(it -> found.put(it.physicalOffset(), it));
                 bytes += shown.map(SourceRecord::recordBytes).orElse(0);
             }
+            delivered += now.isParked() ? 0 : 1;
+            // Only a full answer may end the search early.
             if (found.size() >= query.mostMessages()
                     || bytes >= query.mostBytes()
-                    || deadline.hasPassed()) {
+                    || (found.size() + delivered >= query.mostMessages() && deadline.hasPassed())) {
+                gaps.addLackOfRoom();
                 break;
             }
         }
@@ -74,11 +79,14 @@ final class DelayedMatches {
                         it -> it.encodedAsIn(it.topic(), it.queueId(), it.encodedProperties()));
     }
 
-    private List<Stored> candidates(KeyQuery query) {
+    private List<Stored> candidates(KeyQuery query, SearchGaps gaps) {
         return TOPICS.stream()
-                .flatMap(topic -> copies.find(in(topic, query)).stream())
-                .filter(it -> it.isParked() && it.addressedTopic().equals(query.topic()))
-                .filter(it -> !it.isRecall() && !copies.isOrphan(it))
+                .flatMap(
+                        topic ->
+                                copies
+                                        .parkedFor(query.topic()::equals, in(topic, query), gaps)
+                                        .stream())
+                .filter(it -> it.isParked() && !it.isRecall() && !copies.isOrphan(it))
                 .sorted(Copies.LOG_ORDER.reversed())
                 .toList();
     }

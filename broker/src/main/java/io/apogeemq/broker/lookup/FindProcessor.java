@@ -2,6 +2,7 @@ package io.apogeemq.broker.lookup;
 
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.query.QueryMessageProcessor;
+import io.apogeemq.broker.query.SearchGaps;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
@@ -17,7 +18,6 @@ import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.query.KeyQuery;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -82,56 +83,61 @@ final class FindProcessor {
                     "this broker has no key index: set messageIndexEnable=true");
         }
         Rights rights = reply.rights();
-        List<Stored> found = search(asked, rights);
+        var gaps = new SearchGaps();
+        List<Stored> found = search(asked, rights, gaps);
         journal.catchUpFor(rights);
         requireReading(asked.topic(), rights);
         found.removeIf(it -> !it.isVisibleTo(rights) || copies.isOrphan(it));
         found.stream().map(Stored::addressedTopic).distinct().forEach(rights::noteRead);
-        byte[] ofLog = records(found);
+        byte[] ofLog = records(found, gaps);
         int max = Math.min(asked.maxNum(), MAX_MESSAGES);
         var older = QueryMessageProcessor.beyondLog(store, asked, max, found.size(), ofLog.length);
         if (found.isEmpty() && older.records().isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.QUERY_NOT_FOUND,
-                    "no message %sstored in that time has the key '%s'%s"
+                    "no message %sstored in that time has the key '%s'%s%s"
                             .formatted(
                                     asked.topic().isEmpty()
                                             ? ""
                                             : "of topic '" + asked.topic() + "' ",
                                     asked.key(),
+                                    gaps.asSuffix(),
                                     QueryMessageProcessor.limitOf(store, asked.topic())));
         }
+        gaps.add(older.problem());
+        boolean isFull = !asked.topic().isEmpty() && found.size() + older.records().size() >= max;
         int olderBytes = older.records().stream().mapToInt(MappedSlice::length).sum();
         ByteBuffer body = ByteBuffer.allocate(olderBytes + ofLog.length);
         older.records().forEach(it -> body.put(it.buffer().duplicate()));
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS,
-                        older.problem().isEmpty() ? null : older.problem(),
+                        gaps.remark(isFull),
                         CommandHeader.EMPTY,
                         body.put(ofLog).array()));
     }
 
     /** The most wanted first. Parked messages are searched first, so none is missed while it is delivered. */
-    private List<Stored> search(QueryMessageRequestHeader asked, Rights rights) {
+    private List<Stored> search(QueryMessageRequestHeader asked, Rights rights, SearchGaps gaps) {
         Deadline deadline = Deadline.after(MAX_TIME, clock);
         int max = Math.min(asked.maxNum(), MAX_MESSAGES);
         List<Stored> found = new ArrayList<>();
-        parked(asked, rights, deadline)
+        parked(asked, rights, deadline, gaps)
                 .sorted(Copies.LOG_ORDER.reversed())
                 .limit(max)
                 .forEachOrdered(found::add);
         if (!asked.topic().isEmpty()) {
-            withKey(asked, asked.topic(), max, MAX_BYTES).forEach(found::add);
+            withKey(asked, asked.topic(), max, gaps).forEach(found::add);
             found.sort(Copies.LOG_ORDER.reversed());
             return found.subList(0, Math.min(max, found.size()));
         }
         for (String topic : readableTopics(rights)) {
             if (found.size() >= MAX_OF_ALL_TOPICS) {
+                gaps.add("further topics were not searched: name the topic");
                 break;
             }
             requireTime(deadline, "searching all topics takes too long: name the topic");
-            withKey(asked, topic, Math.min(max, MAX_OF_ALL_TOPICS - found.size()), MAX_BYTES)
+            withKey(asked, topic, Math.min(max, MAX_OF_ALL_TOPICS - found.size()), gaps)
                     .sorted(Copies.LOG_ORDER.reversed())
                     .forEachOrdered(found::add);
         }
@@ -139,15 +145,22 @@ final class FindProcessor {
     }
 
     private Stream<Stored> parked(
-            QueryMessageRequestHeader asked, Rights rights, Deadline deadline) {
+            QueryMessageRequestHeader asked, Rights rights, Deadline deadline, SearchGaps gaps) {
+        Predicate<String> isTarget =
+                asked.topic().isEmpty() ? rights::mayRead : asked.topic()::equals;
         Map<String, List<Stored>> byUniqueKey =
                 TopicName.PARKING.stream()
-                        .flatMap(it -> withKey(asked, it, Copies.MAX_RECORDS, Copies.MAX_BYTES))
+                        .map(
+                                it ->
+                                        QueryMessageProcessor.queryOf(
+                                                asked, it, Copies.MAX_RECORDS, Copies.MAX_BYTES))
+                        .flatMap(it -> copies.parkedFor(isTarget, it, gaps).stream())
                         .filter(
                                 it ->
-                                        asked.topic().isEmpty()
-                                                || asked.topic().equals(it.addressedTopic()))
-                        .filter(it -> it.isParked() && !it.isRecall() && it.isVisibleTo(rights))
+                                        it.isParked()
+                                                && !it.isRecall()
+                                                && it.isVisibleTo(rights)
+                                                && !copies.isOrphan(it))
                         .collect(Collectors.groupingBy(it -> it.property(PropertyKeys.UNIQUE_KEY)));
         List<Stored> found = new ArrayList<>();
         for (List<Stored> records : byUniqueKey.values()) {
@@ -171,22 +184,14 @@ final class FindProcessor {
     }
 
     private Stream<Stored> withKey(
-            QueryMessageRequestHeader asked, String topic, int maxMessages, int maxBytes) {
+            QueryMessageRequestHeader asked, String topic, int maxMessages, SearchGaps gaps) {
         return copies
-                .find(
-                        new KeyQuery(
-                                topic,
-                                asked.key(),
-                                asked.uniqueKeyQuery(),
-                                maxMessages,
-                                maxBytes,
-                                asked.beginTimestamp(),
-                                asked.endTimestamp()))
+                .find(QueryMessageProcessor.queryOf(asked, topic, maxMessages, MAX_BYTES), gaps)
                 .stream();
     }
 
-    /** As many as fit, in log order. */
-    private byte[] records(List<Stored> mostWantedFirst) {
+    /** As many as fit, in log order. The others leave the list. */
+    private byte[] records(List<Stored> mostWantedFirst, SearchGaps gaps) {
         var byOffset = new TreeMap<Long, byte[]>();
         long bytes = 0;
         for (Stored message : mostWantedFirst) {
@@ -196,6 +201,7 @@ final class FindProcessor {
                 }
                 bytes += slice.length();
                 if (bytes > MAX_BYTES && !byOffset.isEmpty()) {
+                    gaps.addLackOfRoom();
                     break;
                 }
                 byte[] record = new byte[slice.length()];
@@ -203,6 +209,7 @@ final class FindProcessor {
                 byOffset.put(message.physicalOffset(), record);
             }
         }
+        mostWantedFirst.removeIf(it -> !byOffset.containsKey(it.physicalOffset()));
         var body = new ByteArrayOutputStream();
         byOffset.values().forEach(body::writeBytes);
         return body.toByteArray();

@@ -138,6 +138,9 @@ final class GroupFailures {
         if (TopicName.isDeadLetter(copy.topic())) {
             return Optional.of(state(ofLetter(copy), group, copy));
         }
+        if (copy.isParked() && copies.isDropped(copy)) {
+            return Optional.of(state(Kind.DROPPED, group, copy));
+        }
         if (copy.isParked()) {
             long due =
                     SourceRecord.read(store, copy.physicalOffset(), delays::dueMillis).orElse(0L);

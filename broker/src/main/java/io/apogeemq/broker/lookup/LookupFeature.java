@@ -10,6 +10,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.query.SearchGaps;
 import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
@@ -61,8 +62,8 @@ public final class LookupFeature {
     }
 
     /** The delayed messages that still wait, as they would be in their topic; may wait for the disk. */
-    public List<SourceRecord> delayed(KeyQuery query) {
-        return delayed.find(query);
+    public List<SourceRecord> delayed(KeyQuery query, SearchGaps gaps) {
+        return delayed.find(query, gaps);
     }
 
     /** The record that a parked one has become in its topic; may wait for the disk. */

@@ -56,6 +56,9 @@ import java.util.function.BiConsumer;
 
 /** How far each group has consumed. */
 public final class OffsetFeature {
+    public static final Permission TO_MOVE =
+            Permission.group("group", UPDATE).and(Permission.topic(SUB, GET, UPDATE));
+
     private static final Lasting<ConsumerOffsets> COMMITTED = new Lasting<>();
     private static final Lasting<OffsetTable> TABLE = new Lasting<>();
     private static final Lasting<ReadersInStep> IN_STEP = Lasting.withPorts();
@@ -183,10 +186,9 @@ public final class OffsetFeature {
     }
 
     private void serveResets(FeatureHost host) {
-        Permission toMove =
-                Permission.group("group", UPDATE).and(Permission.topic(SUB, GET, UPDATE));
-        host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, toMove, ADMIN, MASTER);
-        host.serve(SKIP_MESSAGE, reset::skip, toMove, ADMIN, MASTER);
+
+        host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, TO_MOVE, ADMIN, MASTER);
+        host.serve(SKIP_MESSAGE, reset::skip, TO_MOVE, ADMIN, MASTER);
         host.serve(PREVIEW_RESET_OFFSET, reset::previewReset, progressOf("group"), ADMIN, MASTER);
         host.serve(
                 CLONE_GROUP_OFFSET,

@@ -12,6 +12,7 @@ import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.query.KeyQuery;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,7 +23,7 @@ public final class QueryFeature {
             FeatureHost host,
             StateFeature state,
             Supplier<Optional<String>> master,
-            Function<KeyQuery, List<SourceRecord>> delayed,
+            BiFunction<KeyQuery, SearchGaps, List<SourceRecord>> delayed,
             Function<SourceRecord, Optional<byte[]>> delivered) {
         Supplier<HostAddress> present = () -> PresentHost.of(host, master.get());
         var byId = new ViewMessageProcessor(host.store(), state.journal(), present, delivered);

@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -61,13 +61,13 @@ public final class QueryMessageProcessor {
     private final MessageStore store;
     private final StateJournal journal;
     private final Supplier<HostAddress> presentHost;
-    private final Function<KeyQuery, List<SourceRecord>> delayed;
+    private final BiFunction<KeyQuery, SearchGaps, List<SourceRecord>> delayed;
 
     public QueryMessageProcessor(
             MessageStore store,
             StateJournal journal,
             Supplier<HostAddress> presentHost,
-            Function<KeyQuery, List<SourceRecord>> delayed) {
+            BiFunction<KeyQuery, SearchGaps, List<SourceRecord>> delayed) {
         this.delayed = delayed;
         this.presentHost = presentHost;
         this.journal = requireNonNull(journal, "journal");
@@ -101,12 +101,14 @@ public final class QueryMessageProcessor {
                         && header.uniqueKeyQuery()
                         && header.beginTimestamp() > 0
                         && header.endTimestamp() == Long.MAX_VALUE;
-        KeyQuery inLog = queryOf(isGuess ? header.since(0) : header, max, MAX_BYTES);
+        KeyQuery inLog =
+                queryOf(isGuess ? header.since(0) : header, header.topic(), max, MAX_BYTES);
         var inArchive =
                 isGuess ? header.since(header.beginTimestamp() - ARCHIVE_MARGIN_MILLIS) : header;
 
+        var gaps = new SearchGaps();
         // These come first, so that one that is delivered meanwhile is not missed.
-        List<SourceRecord> waiting = isExact ? List.of() : delayed.apply(inLog);
+        List<SourceRecord> waiting = isExact ? List.of() : delayed.apply(inLog, gaps);
         Optional<QueryResult> found = store.query(inLog);
         if (found.isEmpty()) {
             reply.fail(
@@ -115,27 +117,29 @@ public final class QueryMessageProcessor {
             return;
         }
         try (QueryResult result = found.get()) {
-            requireWhole(result);
-            List<SourceRecord> newest = newest(waiting, result, max);
+            gaps.requireWhole(result);
+            List<SourceRecord> newest = newest(waiting, result, max, gaps);
             int bytes = newest.stream().mapToInt(SourceRecord::recordBytes).sum();
             Matches older = beyondLog(store, inArchive, max, newest.size(), bytes);
             journal.catchUpFor(reply.rights());
             reply.rights().requireReading(header.topic());
-            reply.send(answer(header, older, newest, result, reply.rights(), request.mayBeOurs()));
-        }
-    }
-
-    /** Tools take an answer with fewer messages than they have asked for as complete. */
-    public static void requireWhole(QueryResult result) {
-        if (result.isCut()) {
-            throw RequestRefused.illegalOperation(
-                    "the search has met its limit, because too many messages have this key or its hash: name a shorter time, or search by offset id");
+            gaps.add(older.problem());
+            reply.send(
+                    answer(
+                            header,
+                            max,
+                            older,
+                            newest,
+                            result,
+                            gaps,
+                            reply.rights(),
+                            request.mayBeOurs()));
         }
     }
 
     /** As many of both as fit into an answer, in log order. */
     private static List<SourceRecord> newest(
-            List<SourceRecord> waiting, QueryResult inTopic, int max) {
+            List<SourceRecord> waiting, QueryResult inTopic, int max, SearchGaps gaps) {
         List<SourceRecord> all = new ArrayList<>(waiting);
         for (MappedSlice slice : inTopic.records()) {
             SourceRecord record = SourceRecord.of(slice);
@@ -150,6 +154,7 @@ public final class QueryMessageProcessor {
         long bytes = all.stream().mapToLong(SourceRecord::recordBytes).sum();
         while (all.size() > max || (all.size() > 1 && bytes > MAX_BYTES)) {
             bytes -= all.remove(0).recordBytes();
+            gaps.addLackOfRoom();
         }
         return all;
     }
@@ -169,16 +174,19 @@ public final class QueryMessageProcessor {
             return Matches.NONE;
         }
         Matches older =
-                store.queues().queryBeyondLog(queryOf(asked, max - found, MAX_BYTES - foundBytes));
+                store.queues()
+                        .queryBeyondLog(
+                                queryOf(asked, asked.topic(), max - found, MAX_BYTES - foundBytes));
         if (found == 0 && older.records().isEmpty() && !older.problem().isEmpty()) {
             throw RequestRefused.busy("no message was found so far, but " + older.problem());
         }
         return older;
     }
 
-    private static KeyQuery queryOf(QueryMessageRequestHeader asked, int messages, int bytes) {
+    public static KeyQuery queryOf(
+            QueryMessageRequestHeader asked, String topic, int messages, int bytes) {
         return new KeyQuery(
-                asked.topic(),
+                topic,
                 asked.key(),
                 asked.uniqueKeyQuery(),
                 messages,
@@ -203,9 +211,11 @@ public final class QueryMessageProcessor {
 
     private RemotingCommand answer(
             QueryMessageRequestHeader asked,
+            int max,
             Matches older,
             List<SourceRecord> newest,
             QueryResult result,
+            SearchGaps gaps,
             Rights rights,
             boolean isOurs) {
         List<SourceRecord> records =
@@ -223,6 +233,7 @@ public final class QueryMessageProcessor {
                             + "' stored in that time has the key '"
                             + asked.key()
                             + "'"
+                            + gaps.asSuffix()
                             + limitOf(store, asked.topic()),
                     header);
         }
@@ -231,7 +242,7 @@ public final class QueryMessageProcessor {
         records.forEach(it -> out.put(it.encoded()));
         return RemotingCommand.response(
                 ResponseCode.SUCCESS,
-                older.problem().isEmpty() ? null : older.problem(),
+                gaps.remark(records.size() >= max),
                 header,
                 isOurs ? body : PresentHost.in(List.of(ByteBuffer.wrap(body)), presentHost.get()));
     }

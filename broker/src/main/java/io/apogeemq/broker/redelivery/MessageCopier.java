@@ -82,11 +82,9 @@ public final class MessageCopier {
         store.stage(request(copy, copy.queueId(), mark), receipt);
     }
 
-    /** Whether a record waits for a topic that was deleted since, even if it exists again. */
+    /** Whether a record is one of the {@link Orphans}. */
     public boolean isOrphan(SourceRecord source) {
-        return !TopicName.isSendable(source.topic())
-                && store.wasDeletedAfter(
-                        source.property(PropertyKeys.REAL_TOPIC), source.physicalOffset());
+        return !TopicName.isSendable(source.topic()) && Orphans.contains(store, source);
     }
 
     private boolean isWanted(Copy copy, AppendReceipt receipt) {

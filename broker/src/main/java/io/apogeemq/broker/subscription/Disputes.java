@@ -5,6 +5,7 @@ import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.transport.Connection;
@@ -16,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows the members of all groups, and keeps a {@link Dispute} for each topic in which they differ.
@@ -23,6 +26,7 @@ import java.util.function.Consumer;
  * <p>Threads: safe for any thread; does not block. The changes of one group are serialised.
  */
 final class Disputes {
+    private static final Logger log = LoggerFactory.getLogger(Disputes.class);
 
     /** Beyond this, only the heartbeats of connected members count. */
     private static final long MAX_REMEMBERED_BYTES = 16 << 20;
@@ -37,6 +41,7 @@ final class Disputes {
     private final FilterTable filters;
     private final WaitTimes waitTimes;
     private final Clock clock;
+    private final LogThrottle atLimit;
     private final Map<String, Map<String, Dispute>> byGroup = new ConcurrentHashMap<>();
     private final AtomicLong rememberedBytes = new AtomicLong();
 
@@ -45,6 +50,7 @@ final class Disputes {
         this.consumers = consumers;
         this.filters = filters;
         this.clock = clock;
+        this.atLimit = new LogThrottle(Duration.ofMinutes(1), clock);
     }
 
     /** Hot: one lookup, in a map that is usually empty. */
@@ -124,6 +130,12 @@ final class Disputes {
                     change.accept(byTopic);
                     ConsumerGroup members = consumers.find(group);
                     boolean mayRemember = rememberedBytes.get() < MAX_REMEMBERED_BYTES;
+                    if (!mayRemember && !byTopic.isEmpty()) {
+                        atLimit.warn(
+                                log,
+                                "too many members differ in their subscriptions, so messages for those that are away may be skipped; give the members of each group the same subscriptions group={}",
+                                group);
+                    }
                     long now = clock.nanoTime();
                     for (Dispute dispute : byTopic.values()) {
                         long bytes = dispute.bytes();

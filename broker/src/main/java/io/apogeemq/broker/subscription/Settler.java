@@ -2,6 +2,7 @@ package io.apogeemq.broker.subscription;
 
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.redelivery.Orphans;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.subscription.AsideTable.Page;
 import io.apogeemq.broker.subscription.Stretches.Stretch;
@@ -261,6 +262,15 @@ final class Settler {
         }
 
         private Outcome settle(long offset, SourceRecord message, boolean isLastChance) {
+            if (pile.isOfRetries()
+                    && message.reconsumeTimes() > 0
+                    && Orphans.contains(
+                            store,
+                            pile.storedTopic(),
+                            message::property,
+                            message.physicalOffset())) {
+                return Outcome.ENDED;
+            }
             if (isLeftToPops) {
                 return stored(copies.retry(pile, message)); // pops take over what is unread there
             }

@@ -201,6 +201,11 @@ public final class TopicFeature {
         return deletions.entriesForDeleting(unwanted);
     }
 
+    /** Records the deletion of a name that is no topic. Completes when that is confirmed and in force. */
+    public CompletableFuture<?> deleteMessagesOf(String name) {
+        return topics.deleteQueuesOf(List.of(name));
+    }
+
     /** @param ofGroup the topic that a group's first dead letter would create; empty if the group is unknown */
     public void planDeadLettersBy(Function<String, Optional<TopicConfig>> ofGroup) {
         topics.planDeadLettersBy(ofGroup);

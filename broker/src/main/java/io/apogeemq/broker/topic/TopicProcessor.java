@@ -310,8 +310,11 @@ public final class TopicProcessor {
                 "deleting queues without a topic on request topics={} peer={}",
                 unused,
                 reply.connection().remoteAddress());
-        Confirmations.answer(
-                deletions.deleteQueuesOf(unused, confirmations, admin), reply, new byte[0]);
+        Confirmations.answer(deleteQueuesOf(unused), reply, new byte[0]);
+    }
+
+    CompletableFuture<Optional<String>> deleteQueuesOf(List<String> unused) {
+        return deletions.deleteQueuesOf(unused, confirmations, admin);
     }
 
     /** Handles GET_TOPIC_CONFIG. */

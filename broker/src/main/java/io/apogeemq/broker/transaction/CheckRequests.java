@@ -27,7 +27,7 @@ final class CheckRequests {
     /** A raised transactionCheckMax must not keep an idle instance from rolling back for days. */
     private static final int MOST_ROUNDS_OF_WAITING = 15;
 
-    static final Consumer<CheckQuestion> NOBODY = question -> {};
+    private static final Consumer<CheckQuestion> NOBODY = question -> {};
 
     private final ProducerGroups producers;
     private final PassedChecks elsewhere;
@@ -52,6 +52,10 @@ final class CheckRequests {
         /** Questions that are not counted share the pace of their group. */
         Object pacedAs(HalfRecord half) {
             return counted.isPresent() ? counted.get() : half.producerGroup();
+        }
+
+        boolean isNobody() {
+            return delivery.equals(NOBODY);
         }
 
         static Addressee uncounted(Consumer<CheckQuestion> delivery) {

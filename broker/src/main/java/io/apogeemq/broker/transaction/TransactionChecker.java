@@ -202,7 +202,7 @@ final class TransactionChecker implements TimedWork {
     }
 
     private void ask(HalfRecord half, CheckRequests.Addressee to) {
-        if (!to.delivery().equals(CheckRequests.NOBODY)) {
+        if (!to.isNobody()) {
             pace.noteAsked(to.pacedAs(half), half.record().queueOffset());
         }
         requests.send(half, halves, to);

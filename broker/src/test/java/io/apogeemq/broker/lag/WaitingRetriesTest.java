@@ -9,13 +9,16 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.store.RefusingFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,6 +114,41 @@ class WaitingRetriesTest {
         awaitWaitingAndReady(patient, 3, 2);
         broker.skip(Duration.ofHours(1));
         awaitWaitingAndReady(patient, 0, 5);
+    }
+
+    @Test
+    void aDropEndsTheRetriesOfOneGroupAndTopicForGood() {
+        broker.createTopic("Other", 1, 6);
+        broker.send("Other", 0);
+        MessageExt other = broker.pullStored("Other", 0, 0).messages().get(0);
+        GroupDriver patient = retryingAfter(Duration.ofHours(5));
+        for (int level : new int[] {ONE_HOUR, FIVE_HOURS, BY_POLICY}) {
+            fail(patient, 1, level);
+            patient.sendBack(other, level);
+            fail(patient, 2, level);
+            fail(billing, 1, ONE_HOUR);
+        }
+        broker.send(
+                "%RETRY%patient",
+                0, "RETRY_TOPIC\1T\2"); // like a redriven letter, it has not failed
+        broker.skip(Duration.ofMinutes(70));
+        awaitWaitingAndReady(patient, 8, 5);
+
+        patient.ask(
+                RequestCode.DROP_RETRIES,
+                new ResetOffsetRequestHeader("T", "patient", -1, -1, -1, true));
+        awaitWaitingAndReady(patient, 2, 2);
+        fail(patient, 1, ONE_HOUR); // a later failure counts again
+        broker.restartAfter(Duration.ofHours(6));
+
+        awaitWaitingAndReady(patient, 0, 5);
+        awaitWaitingAndReady(billing, 0, 3);
+        assertEquals(
+                List.of("Other", "Other", "Other", "T", "T"),
+                broker.pull("%RETRY%patient", 0, 5).messages().stream()
+                        .map(it -> it.property(PropertyKeys.RETRY_TOPIC).orElseThrow())
+                        .sorted()
+                        .toList());
     }
 
     @Test

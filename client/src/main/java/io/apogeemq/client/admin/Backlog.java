@@ -18,6 +18,7 @@ import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import io.apogeemq.remoting.protocol.lag.OffsetMoves;
 import io.apogeemq.remoting.protocol.lag.QueueLag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -208,6 +209,16 @@ public final class Backlog {
     public void skip(String brokerAddress, SkipMessageRequestHeader skip) {
         String what = "skipping a message for group '" + skip.group() + "'";
         calls.ask(what, brokerAddress, RequestCode.SKIP_MESSAGE, skip);
+    }
+
+    /** Drops the retries that a group has of one topic on a broker. RocketMQ's brokers refuse this. */
+    public void dropRetries(String brokerAddress, String group, String topic) {
+        calls.withTimeout(Duration.ofMinutes(2)) // the broker reads all retries that are due
+                .ask(
+                        "dropping the retries of group '" + group + "'",
+                        brokerAddress,
+                        RequestCode.DROP_RETRIES,
+                        new ResetOffsetRequestHeader(topic, group, -1, -1, -1, true));
     }
 
     /** What {@link #reset} would do now. */

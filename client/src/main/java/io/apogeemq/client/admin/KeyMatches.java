@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * The result of a search on all brokers of a topic.
  *
  * @param messages in storage order; at least one
- * @param unanswered failures by broker name; these brokers may have more matches
+ * @param unanswered by name, the brokers that may have more matches, and why they have not told
  */
 public record KeyMatches(List<LocatedMessage> messages, SortedMap<String, String> unanswered) {
     public KeyMatches {

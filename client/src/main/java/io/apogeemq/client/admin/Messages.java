@@ -207,9 +207,9 @@ public final class Messages {
                         false,
                         "K");
         return messagesOn(broker.brokerName(), broker.address(), header, "key '" + key + "'")
+                .messages()
                 .stream()
-                .filter(message -> message.keys().contains(key) || hasUniqueKey(message, key))
-                .map(message -> new LocatedMessage(broker.brokerName(), message))
+                .filter(it -> it.message().keys().contains(key) || hasUniqueKey(it.message(), key))
                 .toList();
     }
 
@@ -249,10 +249,10 @@ public final class Messages {
         try {
             return messagesOn(
                             broker.brokerName(), broker.address(), header, "id '" + uniqueKey + "'")
+                    .messages()
                     .stream()
-                    .filter(message -> hasUniqueKey(message, uniqueKey))
-                    .sorted(Comparator.comparingLong(MessageExt::physicalOffset))
-                    .map(message -> new LocatedMessage(broker.brokerName(), message))
+                    .filter(it -> hasUniqueKey(it.message(), uniqueKey))
+                    .sorted(Comparator.comparingLong(it -> it.message().physicalOffset()))
                     .toList();
         } catch (NotFoundException e) {
             return List.of();
@@ -272,7 +272,7 @@ public final class Messages {
                 search,
                 words,
                 (name, address) -> {
-                    Optional<List<MessageExt>> found = findOn(name, address, header, words);
+                    Optional<KeyMatches> found = findOn(name, address, header, words);
                     if (found.isEmpty() && search.topic().isEmpty()) {
                         throw new NotFoundException(
                                 "broker '" + name + "' can search only a topic that is named");
@@ -287,18 +287,16 @@ public final class Messages {
      *
      * @throws NotFoundException if it has none, with the reason that it gives
      */
-    public Optional<List<LocatedMessage>> findOn(
+    public Optional<KeyMatches> findOn(
             BrokerNode broker, KeySearch search, String key, boolean isUniqueKey) {
-        String name = broker.brokerName();
         return findOn(
-                        name,
-                        broker.address(),
-                        header(search, key, isUniqueKey, ""),
-                        "key '" + key + "'")
-                .map(all -> all.stream().map(it -> new LocatedMessage(name, it)).toList());
+                broker.brokerName(),
+                broker.address(),
+                header(search, key, isUniqueKey, ""),
+                "key '" + key + "'");
     }
 
-    private Optional<List<MessageExt>> findOn(
+    private Optional<KeyMatches> findOn(
             String brokerName, String address, QueryMessageRequestHeader header, String words) {
         return AdminCalls.ifSupported(
                 () -> messagesOn(brokerName, address, RequestCode.FIND_MESSAGES, header, words));
@@ -385,7 +383,7 @@ public final class Messages {
     private KeyMatches query(
             KeySearch search,
             String words,
-            BiFunction<String, String, List<MessageExt>> ask,
+            BiFunction<String, String, KeyMatches> ask,
             Predicate<MessageExt> isMeant) {
         List<LocatedMessage> found = new ArrayList<>();
         List<MqException> failures = new ArrayList<>();
@@ -393,9 +391,12 @@ public final class Messages {
         List<String> noes = new ArrayList<>();
         for (Map.Entry<String, String> broker : brokersOf(search).entrySet()) {
             try {
-                ask.apply(broker.getKey(), broker.getValue()).stream()
-                        .filter(isMeant) // Apache's index only compares hashes of keys
-                        .forEach(it -> found.add(new LocatedMessage(broker.getKey(), it)));
+                KeyMatches part = ask.apply(broker.getKey(), broker.getValue());
+                unanswered.putAll(part.unanswered());
+                part.messages().stream()
+                        .filter(it -> isMeant.test(it.message())) // Apache's index only compares
+                        // hashes
+                        .forEach(found::add);
             } catch (NotFoundException e) {
                 noes.add(e.getMessage());
             } catch (MqException e) {
@@ -421,7 +422,7 @@ public final class Messages {
         return new KeyMatches(found.subList(surplus, found.size()), unanswered);
     }
 
-    private List<MessageExt> messagesOn(
+    private KeyMatches messagesOn(
             String brokerName, String address, QueryMessageRequestHeader header, String words) {
         return messagesOn(brokerName, address, RequestCode.QUERY_MESSAGE, header, words);
     }
@@ -430,7 +431,7 @@ public final class Messages {
         return topic.isEmpty() ? "" : " in topic '" + topic + "'";
     }
 
-    private List<MessageExt> messagesOn(
+    private KeyMatches messagesOn(
             String brokerName,
             String address,
             int code,
@@ -439,7 +440,15 @@ public final class Messages {
         String what = "the search for the " + words + in(header.topic());
         try {
             var sent = code == RequestCode.QUERY_MESSAGE ? header.asStored() : header;
-            return RecordDecoder.decodeAll(calls.ask(what, address, code, sent).body());
+            var answer = calls.ask(what, address, code, sent);
+            return new KeyMatches(
+                    RecordDecoder.decodeAll(answer.body()).stream()
+                            .map(it -> new LocatedMessage(brokerName, it))
+                            .toList(),
+                    new TreeMap<>(
+                            answer.remark().isEmpty()
+                                    ? Map.of()
+                                    : Map.of(brokerName, answer.remark())));
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.QUERY_NOT_FOUND) {
                 throw new NotFoundException(

@@ -60,6 +60,7 @@ enum RequestKind {
                     SHARED_SETTING;
             case RequestCode.CLONE_GROUP_OFFSET,
                     RequestCode.DISMISS_DEAD_LETTERS,
+                    RequestCode.DROP_RETRIES,
                     RequestCode.FREE_DISK,
                     RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
                     RequestCode.SKIP_MESSAGE ->

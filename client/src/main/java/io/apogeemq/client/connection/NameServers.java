@@ -8,6 +8,7 @@ import io.apogeemq.remoting.client.LateConnections;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.NodeLookup;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,7 @@ public final class NameServers {
         private int asked;
         private int cutOffIndex = -1; // whose answer stands in for the refusal
         private boolean hasMetSilence;
+        private boolean hasTimedOut;
 
         Inquiry(Supplier<RemotingCommand> request) {
             this.request = request;
@@ -125,6 +127,9 @@ public final class NameServers {
                             (response, failure) -> {
                                 if (failure != null) {
                                     hasMetSilence = true;
+                                    hasTimedOut |=
+                                            RemotingException.causeOf(failure)
+                                                    instanceof RemotingException.TimedOut;
                                     late.noteFailure(address, began, attemptTimeout(count));
                                     leave(index, failure.getMessage(), began);
                                 } else {
@@ -200,7 +205,8 @@ public final class NameServers {
             if (refusal != null) {
                 answer.complete(refusal);
             } else {
-                answer.completeExceptionally(new NameServersUnreachableException(failures));
+                answer.completeExceptionally(
+                        new NameServersUnreachableException(failures, hasTimedOut));
             }
         }
 

@@ -11,12 +11,15 @@ public final class NameServersUnreachableException extends ClientException {
     @SuppressWarnings("serial") // an immutable list, which is serializable
     private final List<FailedAttempt> attempts;
 
-    public NameServersUnreachableException(List<FailedAttempt> attempts) {
+    /** @param hasTimedOut whether one has neither answered nor refused the connection, so that it may be running */
+    public NameServersUnreachableException(List<FailedAttempt> attempts, boolean hasTimedOut) {
         super(
                 ErrorCategory.BUSY,
                 "no NameServer answered: "
                         + describe(attempts)
-                        + "; start one of them (mqnode or mqnamesrv) or correct the nameServers setting");
+                        + (hasTimedOut
+                                ? "; it may be running, but slow or cut off: try again, and check its address, the network and the load of both machines"
+                                : "; start one of them (mqnode or mqnamesrv) or correct the nameServers setting"));
         this.attempts = List.copyOf(attempts);
     }
 

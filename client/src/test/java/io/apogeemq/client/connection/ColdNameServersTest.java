@@ -1,6 +1,7 @@
 package io.apogeemq.client.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
@@ -9,11 +10,12 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class ColdNameServersTest {
@@ -42,6 +44,16 @@ class ColdNameServersTest {
         assertEquals(6, seconds());
     }
 
+    @Test
+    void nobodyIsToldToStartAServerThatMayBeSlow() {
+        Throwable failure =
+                assertThrows(CompletionException.class, lookUp(Duration.ofMillis(1), true)::join)
+                        .getCause();
+
+        assertTrue(
+                failure.getMessage().contains("it may be running, but slow"), failure::getMessage);
+    }
+
     private long seconds() {
         return Duration.ofNanos(clock.nanoTime() - beganNanos).toSeconds();
     }
@@ -60,7 +72,9 @@ class ColdNameServersTest {
                                             RemotingCommand.response(ResponseCode.SUCCESS, "")));
                         }
                         clock.advance(timeout);
-                        return CompletableFuture.failedFuture(new TimeoutException("silent"));
+                        return CompletableFuture.failedFuture(
+                                new RemotingException.TimedOut(
+                                        address, request, timeout.toMillis()));
                     }
 
                     @Override

@@ -321,7 +321,7 @@ class RouteCacheTest {
             assertTrue(
                     error.getMessage().contains("'" + two.address() + "' (no response from"),
                     error::getMessage);
-            assertTrue(error.getMessage().contains("nameServers setting"));
+            assertTrue(error.getMessage().contains("slow or cut off"));
             NameServersUnreachableException cause =
                     assertInstanceOf(NameServersUnreachableException.class, error.getCause());
             assertEquals(2, cause.attempts().size());

@@ -97,6 +97,34 @@ class BacklogCommandsTest {
     }
 
     @Test
+    void aResetSaysHowManyRetriesWaitAndDropsThemOnRequest() {
+        prepare("Failing", "failing");
+        try (PushConsumer consumer =
+                PushConsumer.builder()
+                        .nameServers(first.nameServerAddress())
+                        .group("failing")
+                        .subscribe("Failing")
+                        .listener(message -> ConsumeResult.RETRY_LATER)
+                        .build()) {
+            await().atMost(PATIENCE)
+                    .until(
+                            () ->
+                                    run("consumerProgress -g " + consumer.group())
+                                            .out()
+                                            .contains("Waiting For Retry: 4"));
+        }
+        String reset = "resetOffsetByTime -g failing -t Failing -s now --output json";
+
+        CommandLineRun kept = run(reset);
+        CommandLineRun planned = run(reset + " --dropRetries --dryRun");
+        CommandLineRun dropped = done(reset + " --dropRetries");
+
+        assertTrue(kept.err().contains("still gets: 4; --dropRetries"), kept::toString);
+        assertEquals(4, json(planned).requireLong("retries"));
+        assertEquals(0, json(dropped).requireLong("retries"));
+    }
+
+    @Test
     void aRunningConsumerFollowsAClone() {
         prepare("Cloned", "original");
         done("updateSubGroup -c DefaultCluster -g copy");

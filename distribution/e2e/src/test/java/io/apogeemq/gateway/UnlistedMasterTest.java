@@ -7,6 +7,7 @@ import static io.apogeemq.gateway.Stubs.message;
 import static io.apogeemq.gateway.Stubs.receiving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import io.apogeemq.broker.BrokerServer;
@@ -16,6 +17,7 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,19 @@ class UnlistedMasterTest {
                         },
                         () -> "it stays listed");
 
+                // A set that this gateway has never seen may be as well unlisted.
+                String ofUnseenSet = handle(got.get(0)).replace(" a ", " c ");
+                var ack =
+                        AckMessageRequest.newBuilder()
+                                .setGroup(Stubs.named("G"))
+                                .setTopic(Stubs.named("T"));
+                ack.addEntriesBuilder().setReceiptHandle(ofUnseenSet);
+                assertCode(
+                        Code.PROXY_TIMEOUT,
+                        settling.call()
+                                .withDeadlineAfter(Duration.ofSeconds(3))
+                                .ackMessage(ack.build())
+                                .getStatus());
                 assertCode(Code.OK, settling.ack("G", "T", handle(got.get(0))).getStatus());
                 assertCode(Code.OK, settling.change("G", "T", handle(got.get(1)), 1).getStatus());
                 String id = got.get(2).getSystemProperties().getMessageId();

@@ -4,6 +4,8 @@ import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.Channels;
@@ -13,6 +15,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Listens on one port, and gives every request to one handler. Until the first connection it starts
@@ -31,6 +36,9 @@ import java.util.stream.Collectors;
  * <p>Threads: started and closed by one thread. Close it before its {@link EventLoops}.
  */
 public final class HttpServer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
+
+    private final LogThrottle atLimit = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private final EventLoops loops;
     private final HttpLimits limits;
     private final Handler handler;
@@ -156,6 +164,11 @@ public final class HttpServer implements AutoCloseable {
                             open,
                             Comparator.comparingLong((HttpConnection it) -> -counts.get(it.peer()))
                                     .thenComparingLong(HttpConnection::idleSinceNanos));
+            atLimit.warn(
+                    log,
+                    "the port has its most connections, so it closes the idlest one of the address that has the most limit={} address={}",
+                    limits.maxConnections(),
+                    ending.peer());
             connections.remove(ending);
             ending.close();
         }

@@ -700,6 +700,13 @@ public final class RequestCode {
      */
     public static final int SKIP_MESSAGE = 30_053;
 
+    /**
+     * Admin tool to master: drops the retries that a group has of one topic, whether they wait or are due.
+     *
+     * <p>Fields: {@code group} and {@code topic}.
+     */
+    public static final int DROP_RETRIES = 30_054;
+
     /** Admin tool to broker: lag, members and dead letters of all groups, a row for each. */
     public static final int LIST_GROUP_SUMMARIES = 30_095;
 

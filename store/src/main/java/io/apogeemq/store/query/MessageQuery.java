@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Finds messages by key. The index returns candidates; topic, key and store time of each record are
@@ -28,7 +29,7 @@ public final class MessageQuery {
     private static final byte[] KEYS = PropertyKeys.KEYS.getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * Records of the wanted time that a query reads in vain, because another key has the same hash.
+     * Records of the wanted time that a query reads in vain, mostly because another key has the same hash.
      */
     private static final int MAX_CANDIDATES = 100_000;
 
@@ -41,9 +42,9 @@ public final class MessageQuery {
     }
 
     /** Returns the newest matching messages. */
-    public QueryResult find(KeyQuery query) {
+    public QueryResult find(KeyQuery query, Predicate<MappedSlice> isMeant) {
         IndexSearch search = index.search();
-        Search found = new Search(query);
+        Search found = new Search(query, isMeant);
         boolean done = false;
         try {
             search.find(
@@ -63,21 +64,25 @@ public final class MessageQuery {
                 new ArrayList<>(found.records),
                 search.lastTimestamp(),
                 Math.max(0, search.lastPhysicalOffset()),
-                search.isCut() || found.candidates >= MAX_CANDIDATES);
+                search.isCut() || found.candidates >= MAX_CANDIDATES,
+                found.lacksRoom);
     }
 
     /** A running search; confined to its thread. */
     private final class Search {
         private final KeyQuery query;
+        private final Predicate<MappedSlice> isMeant;
         private final byte[] topic;
         private final byte[] key;
         private final RecordScanner scanner = new RecordScanner();
         private final Deque<MappedSlice> records = new ArrayDeque<>();
         private long bytes;
         private int candidates;
+        private boolean lacksRoom;
         private long before = Long.MAX_VALUE;
 
-        Search(KeyQuery query) {
+        Search(KeyQuery query, Predicate<MappedSlice> isMeant) {
+            this.isMeant = isMeant;
             this.query = query;
             this.topic = query.topic().getBytes(StandardCharsets.UTF_8);
             this.key = query.key().getBytes(StandardCharsets.UTF_8);
@@ -107,6 +112,7 @@ public final class MessageQuery {
             }
             if (!records.isEmpty() && bytes + slice.length() > query.mostBytes()) {
                 slice.close();
+                lacksRoom = true;
                 return false;
             }
             records.addFirst(slice);
@@ -115,7 +121,7 @@ public final class MessageQuery {
         }
 
         private Optional<MappedSlice> matching(Optional<MappedSlice> record) {
-            if (record.isPresent() && !fits(record.get())) {
+            if (record.isPresent() && !(fits(record.get()) && isMeant.test(record.get()))) {
                 record.get().close();
                 return Optional.empty();
             }

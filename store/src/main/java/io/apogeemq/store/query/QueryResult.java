@@ -12,9 +12,14 @@ import java.util.List;
  * @param indexTimestamp store time of the newest indexed message; 0 if there is none
  * @param indexPhysicalOffset physical offset of that message; 0 if there is none
  * @param isCut whether a limit has ended the search, so that older messages may be missing
+ * @param lacksRoom whether an older message did not fit into the bytes of the query
  */
 public record QueryResult(
-        List<MappedSlice> records, long indexTimestamp, long indexPhysicalOffset, boolean isCut)
+        List<MappedSlice> records,
+        long indexTimestamp,
+        long indexPhysicalOffset,
+        boolean isCut,
+        boolean lacksRoom)
         implements AutoCloseable {
 
     public QueryResult {

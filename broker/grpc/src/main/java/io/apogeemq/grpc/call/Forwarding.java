@@ -88,8 +88,7 @@ final class Forwarding<T> {
                             hold(Statuses.refusal(failure));
                         } else if (destination instanceof Destination.MasterOf set
                                 && !masterLacksTopic) {
-                            // Only that master can say that a lease or a transaction is gone.
-                            sendOrJudge(routes.including(found, set.brokerName()));
+                            sendTo(set, found);
                         } else {
                             sendOrJudge(found);
                         }
@@ -97,6 +96,22 @@ final class Forwarding<T> {
                         fail(e);
                     }
                 });
+    }
+
+    /** Only that master can say that a lease or a transaction is gone. */
+    private void sendTo(Destination.MasterOf set, Route listed) {
+        Route route = routes.including(listed, set.brokerName());
+        if (set.mayBeUnlisted() && route.holderNamed(set.brokerName()).isEmpty()) {
+            routes.seek(set.brokerName());
+            hold(
+                    new Refusal(
+                            Code.PROXY_TIMEOUT,
+                            "no name server lists the broker "
+                                    + Refusal.quoted(set.brokerName())
+                                    + ": see 'mqadmin clusterList'"));
+        } else {
+            sendOrJudge(route);
+        }
     }
 
     private void sendOrJudge(Route route) {

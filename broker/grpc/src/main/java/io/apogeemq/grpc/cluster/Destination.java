@@ -25,8 +25,14 @@ public interface Destination {
      * The master of one replica set.
      *
      * @param ifUnknown the code for a name that the route lacks
+     * @param mayBeUnlisted whether the set has run so lately that a request waits until it is listed again
      */
-    record MasterOf(String brokerName, Code ifUnknown) implements Destination {
+    record MasterOf(String brokerName, Code ifUnknown, boolean mayBeUnlisted)
+            implements Destination {
+        public MasterOf(String brokerName, Code ifUnknown) {
+            this(brokerName, ifUnknown, false);
+        }
+
         @Override
         public Optional<Target> in(Route route, Predicate<String> isSuspect) {
             Optional<Holder> holder = route.holderNamed(brokerName);

@@ -48,7 +48,7 @@ public record Route(String topic, List<Holder> holders, SortedMap<String, Intege
             return isListed && master.isPresent();
         }
 
-        private Holder ledBy(String address) {
+        Holder ledBy(String address) {
             return new Holder(
                     name,
                     Optional.of(address),
@@ -76,7 +76,7 @@ public record Route(String topic, List<Holder> holders, SortedMap<String, Intege
         return holders.isEmpty();
     }
 
-    Optional<Holder> holderNamed(String brokerName) {
+    public Optional<Holder> holderNamed(String brokerName) {
         for (Holder holder : holders) {
             if (holder.name().equals(brokerName)) {
                 return Optional.of(holder);

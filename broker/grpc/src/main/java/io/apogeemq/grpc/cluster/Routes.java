@@ -1,6 +1,8 @@
 package io.apogeemq.grpc.cluster;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.time.Duration;
 import java.util.HashMap;
@@ -8,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The routes that clients use, and the brokers that have just failed. One question about a topic is on
@@ -16,6 +20,8 @@ import java.util.concurrent.ConcurrentMap;
  * <p>Threads: safe for any thread; futures complete on any io thread.
  */
 public final class Routes {
+    private static final Logger log = LoggerFactory.getLogger(Routes.class);
+
     /** No topic has this name. Its route lists the brokers that may answer a call without a topic. */
     public static final String OF_CLUSTER = "";
 
@@ -31,7 +37,7 @@ public final class Routes {
     private static final long UNUSED_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** Longer than a master renews a lease. */
-    private static final long UNLISTED_NANOS = Duration.ofHours(4).toNanos();
+    public static final Duration UNLISTED = Duration.ofHours(4);
 
     private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -40,6 +46,7 @@ public final class Routes {
     private final NameServers nameServers;
     private final String cluster;
     private final Clock clock;
+    private final LogThrottle unknownSets;
     private final ConcurrentMap<String, Known> known = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, CompletableFuture<Route>> asked = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Long> failedNanos = new ConcurrentHashMap<>(); // by address
@@ -54,6 +61,7 @@ public final class Routes {
         this.cluster = cluster;
         this.nameServers = nameServers;
         this.clock = clock;
+        this.unknownSets = new LogThrottle(Duration.ofMinutes(1), clock);
     }
 
     /** The route of a topic, at once if it is in use. */
@@ -102,6 +110,20 @@ public final class Routes {
                 : route.withUnlisted(last);
     }
 
+    /** Looks for a replica set that no route has listed so far. A topic may have left one that still runs. */
+    public void seek(String brokerName) {
+        fresh(OF_CLUSTER)
+                .thenRun(
+                        () -> {
+                            if (!lastLed.containsKey(brokerName)) {
+                                unknownSets.warn(
+                                        log,
+                                        "consumers can't settle their messages, because no name server lists the broker name={}",
+                                        Refusal.quoted(brokerName));
+                            }
+                        });
+    }
+
     /** Notes that a broker took no request, so that those that have a choice go elsewhere. */
     public void suspect(String address) {
         failedNanos.put(address, clock.nanoTime());
@@ -132,6 +154,7 @@ public final class Routes {
     void replace(String former, String successor) {
         String set = setOfMaster.remove(former);
         setOfMaster.put(successor, set);
+        lastLed.replaceAll((name, it) -> name.equals(set) ? it.ledBy(successor) : it);
         known.replaceAll(
                 (topic, it) ->
                         new Known(it.route().withSuccessor(former, successor), it.askedNanos()));
@@ -141,7 +164,7 @@ public final class Routes {
     public void sweep() {
         long now = clock.nanoTime();
         known.values().removeIf(it -> now - it.askedNanos() > UNUSED_NANOS);
-        lastLed.values().removeIf(it -> now - it.listedNanos() > UNLISTED_NANOS);
+        lastLed.values().removeIf(it -> now - it.listedNanos() > UNLISTED.toNanos());
         failedNanos.values().removeIf(failed -> now - failed > SUSPECT_NANOS);
     }
 

@@ -7,6 +7,7 @@ import io.apogeemq.grpc.call.LastAnswers;
 import io.apogeemq.grpc.call.OrderlyAcks;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.cluster.Destination;
+import io.apogeemq.grpc.cluster.Routes;
 import io.apogeemq.grpc.cluster.Target;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.client.PassedOn;
@@ -181,7 +182,11 @@ record Leases(Call call, String group, String topic) {
             Receipt receipt, Function<Target, Request> request, Function<RemotingCommand, T> read) {
         return call.forward(
                 topic,
-                new Destination.MasterOf(receipt.brokerName(), Code.INVALID_RECEIPT_HANDLE),
+                new Destination.MasterOf(
+                        receipt.brokerName(),
+                        Code.INVALID_RECEIPT_HANDLE,
+                        System.currentTimeMillis() - receipt.popTime()
+                                < Routes.UNLISTED.toMillis()),
                 request,
                 (target, answer) -> {
                     Statuses.requireSuccess(answer, Code.INVALID_RECEIPT_HANDLE);

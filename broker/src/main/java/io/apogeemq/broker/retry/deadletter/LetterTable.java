@@ -49,7 +49,7 @@ public final class LetterTable extends StateTable {
     private static final int RESERVED_RANGES = 1_000;
 
     public static final String FULL =
-            "the broker can't keep more separate states of dead letters: redrive or dismiss all open ones at once, or wait until older ones expire";
+            "the broker can't keep more separate states of dead letters: a redrive without --open sends all that it selects, and leaves them open; or redrive or dismiss all open ones at once";
 
     private static final String NAME = "dead-letters";
     private static final String LAST_REDRIVE = "/redrive"; // a key that is no topic

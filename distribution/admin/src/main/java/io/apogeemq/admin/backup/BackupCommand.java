@@ -91,6 +91,7 @@ public final class BackupCommand {
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
         Path parent = Path.of(arguments.require("dir"));
+        List<String> targets = targets(call);
         var choices =
                 new BackupRun.Choices(
                         arguments.intOr("keep", Integer.MAX_VALUE, 1, Integer.MAX_VALUE),
@@ -99,11 +100,14 @@ public final class BackupCommand {
                         BackupRun.CHUNK_BYTES,
                         arguments.has("makeRoom")
                                 ? new BackupRoom(
-                                        parent, StoreFiles.onDisk()::usableBytes, call::warn)
+                                        parent,
+                                        targets.stream().map(BackupCommand::folderName).toList(),
+                                        StoreFiles.onDisk()::usableBytes,
+                                        call::warn)
                                 : BackupRun.Room.AS_IT_IS);
         Map<String, Taken> taken = new TreeMap<>();
         Map<String, String> failures = new TreeMap<>();
-        for (String target : targets(call)) {
+        for (String target : targets) {
             try {
                 taken.put(target, take(call, target, parent, choices));
                 call.line(taken.get(target).text());

@@ -24,8 +24,10 @@ import java.util.function.Consumer;
  * <p>Threads: confined to one.
  *
  * @param parent has a folder for each set
+ * @param ownSets the names of the folders that this run fills; any other without a manifest may be another cluster's
  */
-record BackupRoom(Path parent, Disks disks, Consumer<String> warnings) implements BackupRun.Room {
+record BackupRoom(Path parent, List<String> ownSets, Disks disks, Consumer<String> warnings)
+        implements BackupRun.Room {
 
     interface Disks {
         long usableBytes(Path path) throws IOException;
@@ -92,7 +94,11 @@ record BackupRoom(Path parent, Disks disks, Consumer<String> warnings) implement
                 boolean isOwn = Files.isSameFile(directory, own.directory());
                 var folder = new BackupFolder(directory);
                 if (!isOwn) {
-                    if (!new Kept(folder, Set.of()).isOf(cluster)) {
+                    var seen = new Kept(folder, Set.of());
+                    boolean isKnown =
+                            !seen.backups.isEmpty()
+                                    || ownSets.contains(directory.getFileName().toString());
+                    if (!isKnown || !seen.isOf(cluster)) {
                         continue; // another cluster's run may need its lock and its partial file
                     }
                     locks.add(folder.lock());

@@ -16,7 +16,8 @@ import java.util.function.Function;
 import org.apache.commons.cli.Option;
 
 /** What a command did to the offsets of a group in a topic, or would do in a dry run. */
-record MoveReport(String topic, boolean isDryRun, List<OffsetMove> moves) implements JsonBody {
+record MoveReport(String topic, boolean isDryRun, List<OffsetMove> moves, OptionalLong retries)
+        implements JsonBody {
     private static final String DRY_RUN = "dryRun";
     private static final int APACHE_COLUMN = 40;
 
@@ -35,7 +36,11 @@ record MoveReport(String topic, boolean isDryRun, List<OffsetMove> moves) implem
         List<OffsetMove> moves = new ArrayList<>();
         brokers.each(address -> moves.addAll((isDryRun ? preview : change).apply(address)));
         moves.sort(Comparator.comparing(OffsetMove::queue));
-        return new MoveReport(topic, isDryRun, List.copyOf(moves));
+        return new MoveReport(topic, isDryRun, List.copyOf(moves), OptionalLong.empty());
+    }
+
+    MoveReport withRetries(OptionalLong count) {
+        return new MoveReport(topic, isDryRun, moves, count);
     }
 
     /** Only the columns of RocketMQ's tool. */
@@ -78,6 +83,7 @@ record MoveReport(String topic, boolean isDryRun, List<OffsetMove> moves) implem
     public void write(JsonOut out) {
         out.beginObject().member(DRY_RUN, isDryRun).objects("queues", moves);
         total(OffsetMove::repeated).ifPresent(count -> out.member("repeated", count));
+        retries.ifPresent(count -> out.member("retries", count));
         total(OffsetMove::skipped).ifPresent(count -> out.member("skipped", count));
         out.member("topic", topic).endObject();
     }

@@ -13,7 +13,11 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.GroupReset;
 import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.apache.commons.cli.Option;
 
 /**
  * Resets a group's offsets to a point in time, in one or all queues of a topic. Its members need
@@ -23,7 +27,14 @@ import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
  */
 public final class ResetOffset {
 
+    private static final String DROP_RETRIES = "dropRetries";
+
     private ResetOffset() {}
+
+    static Option dropRetriesOption() {
+        return OptionTexts.flag(
+                null, DROP_RETRIES, "also drop all retries that the group has of this topic");
+    }
 
     public static Command command() {
         return Command.named("resetOffsetByTime", Subject.GROUPS)
@@ -42,6 +53,7 @@ public final class ResetOffset {
                 .value("b", "broker", "only on this broker, host:port")
                 .value("q", "queue", "only this queue; needs -b")
                 .value("o", "offset", "reset to this offset instead of -s; needs -q")
+                .with(dropRetriesOption())
                 .with(MoveReport.dryRunOption())
                 .examples(
                         "-g billing -t orders -s now",
@@ -54,6 +66,7 @@ public final class ResetOffset {
         Arguments arguments = call.arguments();
         requireTogether(arguments, "queue", "broker");
         requireTogether(arguments, "offset", "queue");
+
         String when = arguments.require("timestamp");
         long millis = arguments.plausibleTime("timestamp").orElseThrow();
         ResetOffsetRequestHeader header =
@@ -85,13 +98,53 @@ public final class ResetOffset {
 
     /** Resets the group on each broker, unless this is a dry run. */
     static MoveReport reset(Invocation call, Targets brokers, ResetOffsetRequestHeader header) {
+        Arguments arguments = call.arguments();
+        String group = header.group();
+        String topic = header.topic();
+        if (arguments.has(DROP_RETRIES)
+                && (header.queueId() != ALL_QUEUES
+                        || !header.force()
+                        || TopicName.isRetry(topic))) {
+            throw new UsageProblem(
+                    "--dropRetries is for all queues of the topic that the messages were sent to: name that, without --queue and --force false");
+        }
         var reset = new GroupReset(call.admin());
-        return MoveReport.collect(
-                call,
-                header.topic(),
-                brokers,
-                address -> reset.apply(address, header),
-                address -> reset.preview(address, header));
+        MoveReport report =
+                MoveReport.collect(
+                        call,
+                        topic,
+                        brokers,
+                        address -> reset.apply(address, header),
+                        address -> reset.preview(address, header));
+        if (!brokers.failures().isEmpty()) {
+            return report;
+        }
+        boolean isEverywhere = !arguments.has("broker") && !arguments.has("cluster");
+        boolean drops = arguments.has(DROP_RETRIES) && !report.isDryRun();
+        if (drops) {
+            Consumer<String> drop = it -> call.admin().backlog().dropRetries(it, group, topic);
+            brokers.each(drop);
+            if (isEverywhere) {
+                reset.othersWithRetries(group, brokers.addresses()).forEach(drop);
+            }
+        }
+        OptionalLong retries = reset.retries(group, topic, brokers.addresses(), isEverywhere);
+        if (retries.orElse(0) > 0) {
+            call.warn(
+                    "retries that group '%s' still gets: %d; %s"
+                            .formatted(
+                                    group,
+                                    retries.getAsLong(),
+                                    drops
+                                            ? "they are redriven, of other topics, or have failed just now"
+                                            : "--dropRetries drops those of topic '"
+                                                    + topic
+                                                    + "'"));
+        } else if (retries.isEmpty() && !drops) {
+            call.warn(
+                    "group '" + group + "' may still get retries; a broker has not told how many");
+        }
+        return report.withRetries(retries);
     }
 
     private static void requireTogether(Arguments arguments, String option, String other) {

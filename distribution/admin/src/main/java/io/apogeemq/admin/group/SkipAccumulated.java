@@ -24,6 +24,7 @@ public final class SkipAccumulated {
                         "force",
                         "false: skip only in queues where the group has no offset (default true)")
                 .value("c", "cluster", "only on brokers of this cluster")
+                .with(ResetOffset.dropRetriesOption())
                 .with(MoveReport.dryRunOption())
                 .examples("-g billing -t orders --dryRun", "-g billing -t orders")
                 .runs(SkipAccumulated::run);

@@ -71,7 +71,7 @@ final class MessageSearch {
                                 call.warn(
                                         "broker '"
                                                 + broker
-                                                + "' may have more matches, but did not respond: "
+                                                + "' may have more matches: "
                                                 + reason));
     }
 }

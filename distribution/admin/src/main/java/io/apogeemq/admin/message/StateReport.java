@@ -128,7 +128,10 @@ record StateReport(LocatedMessage located, List<MessageState> states) implements
                     case OPEN_TRANSACTION -> "Open transaction";
                     case ROLLED_BACK -> "Transaction rolled back";
                     case GIVEN_UP -> "Transaction given up";
-                    case DROPPED -> "Dropped with its topic";
+                    case DROPPED ->
+                            state.group().isEmpty()
+                                    ? "Dropped with its topic"
+                                    : "Retry dropped by a reset";
                     case ENDED -> "No longer waiting";
                     case RETRY ->
                             "Retry "

@@ -6,16 +6,20 @@ import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Previews and makes a reset of one group in one topic. RocketMQ's brokers have no previews, so
@@ -91,6 +95,44 @@ public final class GroupReset {
                     .commit(reset.group(), reset.topic(), reset.queueId(), moves.get(0).offset());
         }
         return moves;
+    }
+
+    /** The masters beside these that may have retries of the group, for example because its topic has moved away. */
+    public List<String> othersWithRetries(String group, List<String> known) {
+        return admin.topics().findRoute(GroupName.retryTopic(group)).stream()
+                .flatMap(it -> it.brokerDatas().stream())
+                .flatMap(it -> it.masterAddress().stream())
+                .filter(it -> !known.contains(it))
+                .toList();
+    }
+
+    /** The retries that a reset leaves. If the group pulls, those of its other topics count too. Empty if a broker does not tell. */
+    public OptionalLong retries(
+            String group, String topic, List<String> masters, boolean asksOthers) {
+        List<TopicLag> rows = new ArrayList<>();
+        try {
+            Stream.concat(
+                            masters.stream(),
+                            asksOthers
+                                    ? othersWithRetries(group, masters).stream()
+                                    : Stream.empty())
+                    .forEach(it -> rows.addAll(admin.backlog().onBroker(it, group, "")));
+        } catch (MqException e) {
+            return OptionalLong.empty();
+        }
+        if (rows.stream().anyMatch(it -> it.lag().waitingRetries().isEmpty())) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(
+                rows.stream()
+                        .filter(it -> !it.topic().equals(topic))
+                        .filter(
+                                it ->
+                                        it.topic().equals(GroupName.retryTopic(group))
+                                                || TopicMark.poppedTopic(group, it.topic())
+                                                        .equals(topic))
+                        .mapToLong(it -> it.lag().unconsumed())
+                        .sum());
     }
 
     private Offsets read(String address, ResetOffsetRequestHeader reset) {

@@ -172,6 +172,9 @@ class BackupRunTest {
         var unfinished = new BackupFolder(directory.resolve("of-another-set"));
         unfinished.lock().close();
         unfinished.addChunk(0, CHUNK_BYTES, 0, sink -> sink.accept(0, new byte[CHUNK_BYTES]));
+        var stranger = new BackupFolder(directory.resolve("of-an-unknown-set"));
+        stranger.lock().close();
+        stranger.addChunk(0, CHUNK_BYTES, 0, sink -> sink.accept(0, new byte[CHUNK_BYTES]));
         // Its older backups have no chunk of their own.
         BackupFolder quiet = copyOfBackups("quiet", Map.of(), 1, 1);
         BackupFolder foreign =
@@ -188,6 +191,7 @@ class BackupRunTest {
         backUp(ALL, false);
         foreignRun.close();
         assertTrue(Files.exists(ofForeignRun));
+        assertEquals(1, stranger.chunks().size());
         assertEquals(List.of(), unfinished.chunks());
         assertEquals(Set.of(1, 2, 3, 4), folder.numbers());
 
@@ -283,7 +287,12 @@ class BackupRunTest {
 
     /** Beyond the run's spare bytes. */
     private void leaveRoom(long bytes) {
-        room = new BackupRoom(directory, any -> BackupRun.SPARE_BYTES + bytes, warnings::add);
+        room =
+                new BackupRoom(
+                        directory,
+                        List.of("of-another-set"),
+                        any -> BackupRun.SPARE_BYTES + bytes,
+                        warnings::add);
     }
 
     @Test

@@ -18,12 +18,14 @@ import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Moves a group in one topic. A preview yields a plan with an offset for each queue, and the reset
@@ -35,12 +37,14 @@ final class Reset {
 
     private static final Pattern ENTRY = Pattern.compile("(.{1,255}):(\\d{1,9}):(\\d{1,18})");
 
+    private final AdminClient admin;
     private final GroupReset reset;
     private final String group;
     private final String topic;
     private final Lineup masters;
 
     Reset(AdminClient admin, Roster roster, String group, String topic) {
+        this.admin = admin;
         this.reset = new GroupReset(admin);
         this.group = group;
         this.topic = topic;
@@ -58,6 +62,7 @@ final class Reset {
                         .flatMap(List::stream)
                         .sorted(Comparator.comparing(OffsetMove::queue))
                         .toList(),
+                retries(),
                 answers.problems());
     }
 
@@ -73,7 +78,7 @@ final class Reset {
      *
      * @param isPartAccepted whether brokers of the topic may be left out
      */
-    Moves apply(String plan, boolean isPartAccepted) {
+    Moves apply(String plan, boolean isPartAccepted, boolean dropsRetries) {
         SortedMap<MessageQueue, Long> targets = parse(plan);
         targets.forEach((queue, offset) -> reset.preview(master(queue), header(queue, offset)));
         List<String> leftOut = new ArrayList<>(masters.wholeUnless(isPartAccepted).missing());
@@ -100,7 +105,26 @@ final class Reset {
                     "%d of %d queues were reset, then: %s; send the same plan again to finish"
                             .formatted(done.size(), targets.size(), e.getMessage()));
         }
-        return Moves.of(topic, done, leftOut);
+        if (dropsRetries) {
+            try {
+                Stream.concat(
+                                addresses().stream(),
+                                reset.othersWithRetries(group, addresses()).stream())
+                        .forEach(it -> admin.backlog().dropRetries(it, group, topic));
+            } catch (MqException e) {
+                throw new HttpError(
+                        502, "the offsets are reset, but retries are left: " + e.getMessage());
+            }
+        }
+        return Moves.of(topic, done, retries(), leftOut);
+    }
+
+    private OptionalLong retries() {
+        return reset.retries(group, topic, addresses(), true);
+    }
+
+    private List<String> addresses() {
+        return masters.brokers().stream().map(BrokerNode::address).toList();
     }
 
     private ResetOffsetRequestHeader header(MessageQueue queue, long offset) {

@@ -37,7 +37,8 @@ public final class ResetPages {
             String group,
             @Required String topic,
             @Required @Doc("From the preview") String plan,
-            @Doc("Go on although a broker of the topic is left out") boolean partial) {}
+            @Doc("Go on although a broker of the topic is left out") boolean partial,
+            @Doc("Also drop all retries that the group has of this topic") boolean dropRetries) {}
 
     /** What a reset does in a queue. Counts are absent for a group that broadcasts. */
     public record Move(
@@ -54,10 +55,13 @@ public final class ResetPages {
             List<Move> queues,
             long skipped,
             long repeated,
+            @Doc("Retries that the group still gets; of all its topics if it pulls")
+                    OptionalLong retries,
             @Doc("Post it to move the group to exactly these offsets") String plan,
             @Doc("Why brokers are left out") List<String> problems) {
 
-        static Moves of(String topic, List<OffsetMove> moves, List<String> problems) {
+        static Moves of(
+                String topic, List<OffsetMove> moves, OptionalLong retries, List<String> problems) {
             return new Moves(
                     topic,
                     moves.stream()
@@ -73,6 +77,7 @@ public final class ResetPages {
                             .toList(),
                     moves.stream().mapToLong(it -> it.skipped().orElse(0)).sum(),
                     moves.stream().mapToLong(it -> it.repeated().orElse(0)).sum(),
+                    retries,
                     Reset.plan(moves),
                     problems);
         }
@@ -132,6 +137,6 @@ public final class ResetPages {
     private Moves reset(Call call, Order order) {
         roster.recount(order.partial());
         return new Reset(admin, roster, order.group(), order.topic())
-                .apply(order.plan(), order.partial());
+                .apply(order.plan(), order.partial(), order.dropRetries());
     }
 }

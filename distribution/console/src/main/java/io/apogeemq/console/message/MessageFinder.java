@@ -3,6 +3,7 @@ package io.apogeemq.console.message;
 import io.apogeemq.admin.output.message.RelatedRecords;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.NotFoundException;
@@ -25,11 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Finds messages: by scanning queues, by key, and by any id.
@@ -78,7 +80,7 @@ public final class MessageFinder {
         Lineup brokers = roster.of(search.topic());
         Budget budget = budgets.get();
         List<MessageRow> rows = new ArrayList<>();
-        Set<String> problems = new LinkedHashSet<>();
+        Set<String> problems = new CopyOnWriteArraySet<>();
         Optional<Position> last = search.before();
         long scanned = 0;
         for (long until = search.latestMillis(); until >= search.fromMillis(); ) {
@@ -89,7 +91,8 @@ public final class MessageFinder {
                             INDEX_PAGE,
                             search.fromMillis(),
                             until);
-            Answers<List<LocatedMessage>> answers = brokers.ask(it -> withWaiting(it, scope, key));
+            Answers<List<LocatedMessage>> answers =
+                    brokers.ask(it -> withWaiting(it, scope, key, problems));
             problems.addAll(answers.problems());
             brokers = brokers.without(answers.failures().keySet());
             List<LocatedMessage> page =
@@ -158,21 +161,29 @@ public final class MessageFinder {
                 new KeySearch(
                         message.addressedTopic(), Optional.empty(), INDEX_PAGE, 0, Long.MAX_VALUE);
         try {
-            return admin.messages().findOn(broker, scope, message.msgId(), true).orElse(List.of());
+            return admin.messages()
+                    .findOn(broker, scope, message.msgId(), true)
+                    .map(KeyMatches::messages)
+                    .orElse(List.of());
         } catch (NotFoundException e) {
             return List.of();
         }
     }
 
-    private List<LocatedMessage> withWaiting(BrokerNode broker, KeySearch scope, String key) {
-        return find(broker, scope, key, false).orElseGet(() -> indexed(broker, scope, key));
+    private List<LocatedMessage> withWaiting(
+            BrokerNode broker, KeySearch scope, String key, Set<String> gaps) {
+        return find(broker, scope, key, false, gaps).orElseGet(() -> indexed(broker, scope, key));
     }
 
-    /** Empty if the broker can search neither for waiting messages nor in all topics. */
+    /** Empty if the broker can search neither for waiting messages nor in all topics. It adds to {@code gaps} what it has left out. */
     private Optional<List<LocatedMessage>> find(
-            BrokerNode broker, KeySearch scope, String key, boolean isId) {
-        return unlessNone(
-                () -> admin.messages().findOn(broker, scope, key, isId), Optional.of(List.of()));
+            BrokerNode broker, KeySearch scope, String key, boolean isId, Set<String> gaps) {
+        Optional<KeyMatches> found =
+                unlessNone(
+                        () -> admin.messages().findOn(broker, scope, key, isId),
+                        Optional.of(new KeyMatches(List.of(), new TreeMap<>())));
+        found.ifPresent(it -> it.unanswered().forEach((name, why) -> gaps.add(name + ": " + why)));
+        return found.map(KeyMatches::messages);
     }
 
     private static <T> T unlessNone(Supplier<T> search, T none) {
@@ -189,13 +200,16 @@ public final class MessageFinder {
     /** The newest messages with a key, on the brokers that can search in this way; empty topic: in all. */
     public Copies withKey(String key, String topic) {
         var scope = new KeySearch(topic, Optional.empty(), MAX_ROWS_WITH_STATES, 0, Long.MAX_VALUE);
+        Set<String> problems = new CopyOnWriteArraySet<>();
         Answers<List<LocatedMessage>> answers =
                 roster.all()
                         .ask(
                                 it ->
                                         topic.isEmpty()
-                                                ? find(it, scope, key, false).orElse(List.of())
-                                                : withWaiting(it, scope, key));
+                                                ? find(it, scope, key, false, problems)
+                                                        .orElse(List.of())
+                                                : withWaiting(it, scope, key, problems));
+        problems.addAll(answers.problems());
         return new Copies(
                 answers.values().stream()
                         .flatMap(List::stream)
@@ -203,7 +217,7 @@ public final class MessageFinder {
                         .limit(MAX_ROWS_WITH_STATES)
                         .toList(),
                 Optional.empty(),
-                answers.problems());
+                List.copyOf(problems));
     }
 
     /** The problems of a search by key or id, and what it misses in this topic. */
@@ -406,17 +420,19 @@ public final class MessageFinder {
         }
         String uniqueKey = named.map(it -> it.message().msgId()).orElse(id);
         var scope = new KeySearch(topic, Optional.empty(), INDEX_PAGE, 0, Long.MAX_VALUE);
+        Set<String> problems = new CopyOnWriteArraySet<>(places.problems());
         Set<String> unable = ConcurrentHashMap.newKeySet();
         Answers<List<LocatedMessage>> answers =
                 all.without(places.failures().keySet())
                         .ask(
                                 broker -> {
-                                    var found = find(broker, scope, uniqueKey, true);
+                                    var found = find(broker, scope, uniqueKey, true, problems);
                                     if (found.isEmpty()) {
                                         unable.add(broker.brokerName());
                                     }
                                     return found.orElse(List.of());
                                 });
+        problems.addAll(answers.problems());
         return topicByTopic(
                 all.named(unable),
                 uniqueKey,
@@ -425,8 +441,7 @@ public final class MessageFinder {
                 new Copies(
                         answers.values().stream().flatMap(List::stream).toList(),
                         Optional.empty(),
-                        Stream.concat(places.problems().stream(), answers.problems().stream())
-                                .toList()));
+                        List.copyOf(problems)));
     }
 
     /** Adds to what is known. RocketMQ's brokers search one topic at a time. */

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.output.message;
 
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.Messages;
@@ -62,6 +63,7 @@ public final class RelatedRecords {
         try {
             return messages
                     .findOn(broker, everywhere, message.msgId(), true)
+                    .map(KeyMatches::messages)
                     .orElse(List.of())
                     .stream()
                     .filter(it -> groupOf(message).isPresent() || isOfGroup(it.message()))
