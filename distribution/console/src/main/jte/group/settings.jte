@@ -35,11 +35,8 @@
     @template.change.partial(ui = ui, problems = view.problems())
   `)
   @template.ui.dialog(ui = ui, id = "delete", title = ui.t("topic.delete.title", input.group()), action = Link.group(input.group()).slash("delete").url(), submit = ui.t("topic.delete.submit"), danger = true, confirmName = input.group(), content = @`
-    @template.ui.notice(tone = "bad", content = @`${ui.t("group.delete.loses")}
-      @if(view.group().waitingRetries().isPresent())
-        ${ui.t("group.delete.counts", view.group().lag(), view.group().waitingRetries().getAsLong(), view.group().deadLetters())}
-      @endif
-    `)
+    @template.ui.notice(tone = "bad", content = @`${ui.t("group.delete.loses")}`)
+    @template.change.plan(ui = ui, of = Link.group(input.group()).slash("deletion"))
     @if(view.group().members().orElse(0) > 0)
       @template.ui.notice(tone = "warn", content = @`${ui.t("group.delete.online")}`)
     @endif

@@ -50,10 +50,8 @@
     </section>
   @endif
   @template.ui.dialog(ui = ui, id = "delete", title = ui.t("topic.delete.title", input.topic()), action = Link.topic(input.topic()).slash("delete").url(), submit = ui.t("topic.delete.submit"), danger = true, confirmName = input.topic(), content = @`
-    @template.ui.notice(tone = "bad", content = @`${ui.t("topic.delete.counts", view.messages(), view.groups().size())} ${String.join(", ", view.groups().subList(0, Math.min(10, view.groups().size())))}`)
-    @if(view.otherGroups() > 0)
-      @template.ui.notice(tone = "bad", content = @`${ui.t("topic.otherGroups", view.otherGroups())}`)
-    @endif
+    @template.ui.notice(tone = "bad", content = @`${ui.t("topic.delete.loses")}`)
+    @template.change.plan(ui = ui, of = Link.topic(input.topic()).slash("deletion"))
     <p class="muted">${ui.t("topic.delete.down")}</p>
     @template.change.partial(ui = ui, problems = view.problems())
   `)

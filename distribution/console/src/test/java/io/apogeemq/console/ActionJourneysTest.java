@@ -158,7 +158,8 @@ class ActionJourneysTest {
 
         browser.click(".tabs a[href$=settings]");
         browser.click("[data-open=delete]");
-        browser.click("dialog[open] [name=dropUnconsumed]"); // one message is unread
+        browser.awaitText("dialog[open] #unread", "1");
+        browser.click("dialog[open] [name=dropUnconsumed]");
         browser.type("[name=confirm]", "billing");
         submit("group-delete", "was deleted");
         assertEquals(Optional.empty(), admin.groups().config(broker, "billing"));

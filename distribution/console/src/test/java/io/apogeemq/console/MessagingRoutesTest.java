@@ -266,4 +266,38 @@ class MessagingRoutesTest {
             loops.close();
         }
     }
+
+    @Test
+    void theDialogsOfDeletionsCountWhatIsThereWhenTheyOpen() {
+        cluster.createTopic("doomed", 1);
+        traffic.consumeAll("doomedReader", "doomed");
+        Http http = cluster.http();
+        assertTrue(http.text("/topics/doomed/deletion").contains("id=\"stored\">0<"));
+        assertTrue(http.text("/groups/doomedReader/deletion").contains("id=\"unread\">0<"));
+
+        for (int i = 0; i < 5; i++) {
+            http.json("/api/v1/topics/doomed/messages?deliverAt=+1h", "later");
+        }
+        traffic.send("doomed", "now");
+
+        Deadline.await(
+                () ->
+                        http.text("/topics/doomed/deletion")
+                                .matches(
+                                        "(?s).*id=.stored.>1<.*id=.delayed.>5<.*id=.open.>0<.*doomedReader.*"),
+                () -> http.text("/topics/doomed/deletion"));
+        assertTrue(http.text("/groups/doomedReader/deletion").contains("id=\"unread\">1<"));
+    }
+
+    @Test
+    void aDeliveryTimeThatHasPassedIsRefused() {
+        for (String time : List.of("30", "0", "-5m", "2020-01-31")) {
+            assertEquals(
+                    400,
+                    cluster.http()
+                            .post("/api/v1/topics/orders/messages?deliverAt=" + time, "x")
+                            .statusCode(),
+                    time);
+        }
+    }
 }

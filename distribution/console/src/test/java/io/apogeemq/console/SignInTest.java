@@ -485,4 +485,21 @@ class SignInTest {
         return URLEncoder.encode(
                 Traffic.column(timers, "timers", "recallHandle").get(0), StandardCharsets.UTF_8);
     }
+
+    @Test
+    void theRightToDeleteAGroupCoversItsDeadLetters() {
+        Http team =
+                nobody.as(
+                        cluster.createUser(
+                                "crew",
+                                Rule.allow(Resource.parse("Group:crew-*"), Action.values())));
+        team.json("/api/v1/groups", "group=crew-billing");
+        cluster.createTopic("%DLQ%crew-billing", 1);
+
+        team.json("/api/v1/groups/crew-billing/delete", "confirm=crew-billing&dropUnconsumed=true");
+
+        Deadline.await(
+                () -> cluster.admin().topics().findRoute("%DLQ%crew-billing").isEmpty(),
+                () -> "the dead letters stay");
+    }
 }

@@ -124,6 +124,7 @@ class UserJourneysTest {
         browser.press("j", Keys.ENTER);
         browser.click(".tabs a[href$=settings]");
         browser.click("[data-open=delete]");
+        browser.awaitText("dialog[open] #stored", "0");
         browser.type("[name=confirm]", "invoice", Keys.ENTER);
         assertTrue(cluster.admin().topics().findRoute("invoices").isPresent());
         browser.press("s", Keys.ENTER);

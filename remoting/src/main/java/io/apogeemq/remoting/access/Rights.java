@@ -320,6 +320,14 @@ public final class Rights {
         if (TopicName.isRetry(topic)) {
             return allowsRetries(topic.substring(TopicName.RETRY_PREFIX.length()), anyOf);
         }
+        if (TopicName.isDeadLetter(topic)
+                && anyOf.equals(List.of(Action.DELETE))
+                && allows(
+                        ResourceType.GROUP,
+                        topic.substring(TopicName.DEAD_LETTER_PREFIX.length()),
+                        anyOf)) {
+            return true; // or a group's deletion would fail halfway
+        }
         if (isInternal(topic) && guard().authorizes(code) && isAboutMessages(anyOf)) {
             return isSuperUser();
         }

@@ -13,7 +13,7 @@ public final class Secrets {
                     + "|signature|authorization|authenticationUser|ExporterHeader";
     private static final Pattern SECRET_SETTING =
             Pattern.compile(
-                    "(?i)passw|secret|credential|token$|accesskey|privatekey|authenticationUser"
+                    "(?i)passw(?!ordLength$)|secret|credential|token$|accesskey|privatekey|authenticationUser"
                             + "|ExporterHeader");
 
     /** A value has no certain end, so the rest of the line goes too. A flag is no secret. */

@@ -7,6 +7,11 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.LossChecks;
 import io.apogeemq.admin.operation.TopicDeletion;
+import io.apogeemq.admin.operation.TopicDeletionPlan;
+import io.apogeemq.admin.output.TextTable;
+import io.apogeemq.remoting.json.JsonOut;
+import java.io.PrintStream;
+import java.util.Map;
 
 /**
  * Deletes a topic on the masters of a cluster and on all NameServers.
@@ -40,10 +45,17 @@ public final class DeleteTopic {
                 "topic '%s' in cluster '%s'; 'mqadmin topicList' lists the names"
                         .formatted(topic, clusterName);
         if (call.arguments().has("dryRun")) {
-            var preview = new DeletionPreview(call.admin(), change.addresses(), topic);
+            var plan = TopicDeletionPlan.of(call.admin(), change.addresses(), topic);
+            Existence now = plan.brokers().isEmpty() ? Existence.ABSENT : Existence.PRESENT;
             call.answerMembers(
-                    json -> preview.write(json.member("clusterName", clusterName)), preview::print);
-            preview.existence().warnIfAbsent(call, missing);
+                    json ->
+                            now.write(
+                                    write(
+                                            plan,
+                                            json.member("clusterName", clusterName)
+                                                    .member("topic", topic))),
+                    out -> print(plan, out));
+            now.warnIfAbsent(call, missing);
             return;
         }
         if (!call.arguments().has("dropUnconsumed")) {
@@ -62,5 +74,46 @@ public final class DeleteTopic {
                                         .member("topic", topic)),
                 out -> out.println("delete topic [" + topic + "] from NameServer success."));
         before.warnIfAbsent(call, missing);
+    }
+
+    private static JsonOut write(TopicDeletionPlan plan, JsonOut json) {
+        json.strings("brokers", plan.brokers())
+                .member("dryRun", true)
+                .member("messages", plan.messages())
+                .member("otherGroups", plan.otherGroups());
+        if (!plan.delayed().isUnknown()) {
+            json.member("delayed", plan.delayed().atLeast());
+        }
+        if (!plan.openTransactions().isUnknown()) {
+            json.member("openTransactions", plan.openTransactions().atLeast());
+        }
+        json.name("unread").beginObject();
+        plan.unread().forEach((group, count) -> json.member(group, count.longValue()));
+        return json.endObject();
+    }
+
+    private static void print(TopicDeletionPlan plan, PrintStream out) {
+        out.println("Stored messages: " + plan.messages());
+        out.println("Delayed messages: " + text(plan.delayed()));
+        out.println("Open transactions: " + text(plan.openTransactions()));
+        if (!plan.unread().isEmpty()) {
+            TextTable.of(plan.unread().entrySet())
+                    .column("#Group", 32, Map.Entry::getKey)
+                    .column("#Unread", 12, Map.Entry::getValue)
+                    .print(out);
+        }
+        if (plan.otherGroups() > 0) {
+            out.println(
+                    "Groups of other users, which may not have read all: " + plan.otherGroups());
+        } else if (plan.unread().isEmpty() && plan.messages() > 0) {
+            out.println("No group has offsets in it, so all may be unread");
+        }
+        out.println("Dry run: nothing was changed");
+    }
+
+    private static String text(TopicDeletionPlan.Count count) {
+        return count.isUnknown()
+                ? "unknown"
+                : count.atLeast() + (count.isExact() ? "" : " or more");
     }
 }

@@ -23,6 +23,7 @@ class SecretsTest {
         assertEquals("******", Secrets.masked("target", "https://user:abc@host.test"));
         assertEquals("", Secrets.masked("objectStoreSecretKey", ""));
         assertEquals("10911", Secrets.masked("listenPort", "10911"));
+        assertEquals("12", Secrets.masked("minPasswordLength", "12"));
     }
 
     @ParameterizedTest

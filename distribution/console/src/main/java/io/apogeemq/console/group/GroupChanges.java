@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,9 @@ public final class GroupChanges {
                     boolean dropUnconsumed,
             @Doc("Go on although a broker is missing") boolean partial) {}
 
+    /** What a deletion would lose now. */
+    public record Loss(OptionalLong unread, List<String> problems) {}
+
     private final AdminClient admin;
     private final Roster roster;
     private final Cached<GroupDirectory> directory;
@@ -100,6 +104,8 @@ public final class GroupChanges {
         site.action("/groups/{group}/settings", Edit.class, Outcome.class, this::edit)
                 .form((wanted, done) -> done.at(settingsOf(wanted.group()), "saved"))
                 .api("Change some settings of a group, and keep the others");
+        site.view("/groups/{group}/deletion", GroupPages.Name.class, Loss.class, this::loss)
+                .page("group/deletion.jte");
         site.action("/groups/{group}/delete", Deletion.class, Outcome.class, this::delete)
                 .form((wanted, done) -> done.at(Link.to("groups"), "group.deleted"))
                 .api("Delete a group, with its retries and dead letters");
@@ -182,6 +188,17 @@ public final class GroupChanges {
                             attributes);
                     return String.join(" ", GroupAttributes.warnings(set));
                 });
+    }
+
+    private Loss loss(Call call, GroupPages.Name name) {
+        GroupDirectory.having(directory, name.group()).require(name.group());
+        Lineup masters = roster.all().masters();
+        Asked<Long> unread =
+                new GroupDeletion(admin, name.group(), true)
+                        .unreadOn(masters.brokers().stream().map(BrokerNode::address).toList());
+        return unread.answer()
+                .map(it -> new Loss(OptionalLong.of(it), masters.missing()))
+                .orElseGet(() -> new Loss(OptionalLong.empty(), List.of(unread.problem())));
     }
 
     private Outcome delete(Call call, Deletion wanted) {

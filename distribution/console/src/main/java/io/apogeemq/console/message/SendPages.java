@@ -136,7 +136,12 @@ public final class SendPages {
             if (!envelope.deliverAt().isBlank()) {
                 // An unescaped '+' in a URL arrives as a blank.
                 String time = envelope.deliverAt().replaceFirst("^ (?=\\d+[a-z][a-z\\d]*$)", "+");
-                message.deliverAt(Instant.ofEpochMilli(call.ui().parseTime(time)));
+                long now = System.currentTimeMillis();
+                long due = call.ui().parsePlausibleTime(time);
+                if (due < now) {
+                    throw new HttpError(400, call.ui().t("time.past", time));
+                }
+                message.deliverAt(Instant.ofEpochMilli(due));
             }
             envelope.property().forEach(message::property);
             return message.build();

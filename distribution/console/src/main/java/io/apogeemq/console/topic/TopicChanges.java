@@ -5,6 +5,7 @@ import io.apogeemq.admin.operation.Change;
 import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.TopicDeletion;
+import io.apogeemq.admin.operation.TopicDeletionPlan;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.QueuePermission;
@@ -78,6 +79,11 @@ public final class TopicChanges {
             List<String> brokers,
             @Doc("Why others were left out") List<String> problems) {}
 
+    /** What a deletion would lose now. */
+    public record Loss(
+            TopicDeletionPlan plan,
+            @Doc("Why brokers are missing from the counts") List<String> problems) {}
+
     private final AdminClient admin;
     private final Roster roster;
     private final Cached<TopicDirectory> directory;
@@ -96,6 +102,8 @@ public final class TopicChanges {
                                                         ? "topic.created"
                                                         : "topic.createdPartly"))
                 .api("Create a topic");
+        site.view("/topics/{topic}/deletion", TopicPages.Name.class, Loss.class, this::loss)
+                .page("topic/deletion.jte");
         site.action("/topics/{topic}/delete", Deletion.class, Changed.class, this::delete)
                 .form(
                         (wanted, done) ->
@@ -153,6 +161,12 @@ public final class TopicChanges {
                         OptionalDouble.of(0));
         directory.amend(it -> it.with(created));
         return new Changed(wanted.topic(), change.addresses(), all.missing());
+    }
+
+    private Loss loss(Call call, TopicPages.Name name) {
+        Lineup masters = roster.of(name.topic()).masters();
+        List<String> addresses = masters.brokers().stream().map(BrokerNode::address).toList();
+        return new Loss(TopicDeletionPlan.of(admin, addresses, name.topic()), masters.missing());
     }
 
     private Changed delete(Call call, Deletion wanted) {

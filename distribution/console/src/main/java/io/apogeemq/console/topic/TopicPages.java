@@ -117,12 +117,7 @@ public final class TopicPages {
             SortedMap<String, String> attributes) {}
 
     /** The settings of a topic on each of its brokers, and what a deletion would take away. */
-    public record Settings(
-            List<Setting> brokers,
-            List<String> problems,
-            @PageOnly long messages,
-            @PageOnly List<String> groups,
-            @PageOnly long otherGroups) {}
+    public record Settings(List<Setting> brokers, List<String> problems) {}
 
     /** One broker name in the route that clients get. */
     public record Hop(
@@ -311,13 +306,7 @@ public final class TopicPages {
                         .flatMap(Optional::stream)
                         .sorted(Comparator.comparing(Setting::brokerName))
                         .toList(),
-                brokers.problems(),
-                queues(new Query(topic, new Paging(1, 1, ""))).messages(),
-                groups.get().groups().stream()
-                        .filter(group -> group.topics().contains(topic))
-                        .map(GroupSummary::group)
-                        .toList(),
-                otherGroups(topic));
+                brokers.problems());
     }
 
     private static Setting setting(String brokerName, TopicConfig config) {
