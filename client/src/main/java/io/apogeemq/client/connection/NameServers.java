@@ -206,7 +206,9 @@ public final class NameServers {
                 answer.complete(refusal);
             } else {
                 answer.completeExceptionally(
-                        new NameServersUnreachableException(failures, hasTimedOut));
+                        hasTimedOut
+                                ? NameServersUnreachableException.afterTimeout(failures)
+                                : new NameServersUnreachableException(failures));
             }
         }
 

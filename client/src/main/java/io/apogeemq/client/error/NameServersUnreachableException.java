@@ -11,16 +11,22 @@ public final class NameServersUnreachableException extends ClientException {
     @SuppressWarnings("serial") // an immutable list, which is serializable
     private final List<FailedAttempt> attempts;
 
-    /** @param hasTimedOut whether one has neither answered nor refused the connection, so that it may be running */
-    public NameServersUnreachableException(List<FailedAttempt> attempts, boolean hasTimedOut) {
-        super(
-                ErrorCategory.BUSY,
-                "no NameServer answered: "
-                        + describe(attempts)
-                        + (hasTimedOut
-                                ? "; it may be running, but slow or cut off: try again, and check its address, the network and the load of both machines"
-                                : "; start one of them (mqnode or mqnamesrv) or correct the nameServers setting"));
+    public NameServersUnreachableException(List<FailedAttempt> attempts) {
+        this(
+                attempts,
+                "start one of them (mqnode or mqnamesrv) or correct the nameServers setting");
+    }
+
+    private NameServersUnreachableException(List<FailedAttempt> attempts, String advice) {
+        super(ErrorCategory.BUSY, "no NameServer answered: " + describe(attempts) + "; " + advice);
         this.attempts = List.copyOf(attempts);
+    }
+
+    /** For when one has neither answered nor refused the connection. */
+    public static NameServersUnreachableException afterTimeout(List<FailedAttempt> attempts) {
+        return new NameServersUnreachableException(
+                attempts,
+                "it may be running, but slow or cut off: try again, and check its address, the network and the load of both machines");
     }
 
     /** The attempts, in order. */
