@@ -1,6 +1,5 @@
 package io.apogeemq.broker.redelivery;
 
-import io.apogeemq.broker.topic.Namespaces;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageAppends;

@@ -100,7 +100,7 @@ class TeamsTest {
         cluster.admin().cluster().contents(master).commit("stranger", "feed-orders", 0, 0);
 
         for (String page :
-                List.of("/topics/feed-orders/consumers", "/topics/feed-orders/settings")) {
+                List.of("/topics/feed-orders/consumers", "/topics/feed-orders/deletion")) {
             String text = browser.text(page);
             assertTrue(
                     text.contains("One group of another user reads") && !text.contains("stranger"),

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.copyjob.redrive;
 
+import io.apogeemq.broker.redelivery.Namespaces;
 import io.apogeemq.broker.redelivery.SourceRecord;
-import io.apogeemq.broker.topic.Namespaces;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;

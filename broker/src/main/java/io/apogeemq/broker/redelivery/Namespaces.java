@@ -1,4 +1,4 @@
-package io.apogeemq.broker.topic;
+package io.apogeemq.broker.redelivery;
 
 import io.apogeemq.common.topic.TopicName;
 
