@@ -91,12 +91,14 @@ public final class BackupCommand {
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
         Path parent = Path.of(arguments.require("dir"));
+        int keep = arguments.intOr("keep", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
+        long bytesPerSecond = ReadRate.bytesPerSecond(arguments);
         List<String> targets = targets(call);
         var choices =
                 new BackupRun.Choices(
-                        arguments.intOr("keep", Integer.MAX_VALUE, 1, Integer.MAX_VALUE),
+                        keep,
                         arguments.has("verify"),
-                        ReadRate.bytesPerSecond(arguments),
+                        bytesPerSecond,
                         BackupRun.CHUNK_BYTES,
                         arguments.has("makeRoom")
                                 ? new BackupRoom(
