@@ -10,11 +10,7 @@
   <div>
     <h2>${ui.t(view.problems().isEmpty() ? "group.reset.done" : "group.reset.partly")}</h2>
     <p class="muted">${hasCounts ? ui.t("group.reset.did", view.skipped(), view.repeated()) : ui.t("group.broadcasting")}</p>
-    @if(view.retries().orElse(0) > 0)
-      <p class="muted">${ui.t("group.reset.retries", view.retries().getAsLong())}</p>
-    @elseif(view.retries().isEmpty())
-      <p class="muted">${ui.t("group.reset.retriesUnknown")}</p>
-    @endif
+    @template.group.retries(ui = ui, retries = view.retries())
   </div>
   <a class="button" href="${Link.group(input.group()).url()}" autofocus>${ui.t("group.reset.watch")}</a>
 </div>

@@ -38,11 +38,7 @@
         <div>
           <h2>${ui.t("group.reset.preview")}</h2>
           <p class="muted">${hasCounts ? ui.t("group.reset.would", moves.skipped(), moves.repeated()) : ui.t("group.broadcasting")}</p>
-          @if(moves.retries().orElse(0) > 0)
-            <p class="muted">${ui.t("group.reset.retries", moves.retries().getAsLong())}</p>
-          @elseif(moves.retries().isEmpty())
-            <p class="muted">${ui.t("group.reset.retriesUnknown")}</p>
-          @endif
+          @template.group.retries(ui = ui, retries = moves.retries())
         </div>
         @if(ui.policy().mayChange())
           <form class="toolbar" hx-post="${ui.here().path()}" hx-target="#moves" hx-sync="this:drop">

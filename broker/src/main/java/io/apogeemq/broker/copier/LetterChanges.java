@@ -51,7 +51,6 @@ final class LetterChanges {
         this.table = table;
         this.topic = job.spec().order().sourceTopic();
         this.redrive = job.spec().redrive();
-
         this.isOpenOnly = redrive.filter(it -> it.order().openOnly()).isPresent();
         this.isOfAll =
                 redrive.map(it -> it.order().filter().equals(DeadLetterFilter.ALL)).orElse(true);

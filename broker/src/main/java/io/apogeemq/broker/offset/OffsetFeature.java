@@ -186,7 +186,6 @@ public final class OffsetFeature {
     }
 
     private void serveResets(FeatureHost host) {
-
         host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, TO_MOVE, ADMIN, MASTER);
         host.serve(SKIP_MESSAGE, reset::skip, TO_MOVE, ADMIN, MASTER);
         host.serve(PREVIEW_RESET_OFFSET, reset::previewReset, progressOf("group"), ADMIN, MASTER);

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * The result of a search on all brokers of a topic.
  *
- * @param messages in storage order; at least one
+ * @param messages of all brokers in storage order, and at least one; of a single broker in any order
  * @param unanswered by name, the brokers that may have more matches, and why they have not told
  */
 public record KeyMatches(List<LocatedMessage> messages, SortedMap<String, String> unanswered) {

@@ -393,9 +393,9 @@ public final class Messages {
             try {
                 KeyMatches part = ask.apply(broker.getKey(), broker.getValue());
                 unanswered.putAll(part.unanswered());
+                // Apache's index only compares hashes of keys.
                 part.messages().stream()
-                        .filter(it -> isMeant.test(it.message())) // Apache's index only compares
-                        // hashes
+                        .filter(it -> isMeant.test(it.message()))
                         .forEach(found::add);
             } catch (NotFoundException e) {
                 noes.add(e.getMessage());

@@ -66,7 +66,6 @@ public final class ResetOffset {
         Arguments arguments = call.arguments();
         requireTogether(arguments, "queue", "broker");
         requireTogether(arguments, "offset", "queue");
-
         String when = arguments.require("timestamp");
         long millis = arguments.plausibleTime("timestamp").orElseThrow();
         ResetOffsetRequestHeader header =

@@ -194,8 +194,7 @@ public final class GroupChanges {
         GroupDirectory.having(directory, name.group()).require(name.group());
         Lineup masters = roster.all().masters();
         Asked<Long> unread =
-                new GroupDeletion(admin, name.group(), true)
-                        .unreadOn(masters.brokers().stream().map(BrokerNode::address).toList());
+                new GroupDeletion(admin, name.group(), true).unreadOn(masters.addresses());
         return unread.answer()
                 .map(it -> new Loss(OptionalLong.of(it), masters.missing()))
                 .orElseGet(() -> new Loss(OptionalLong.empty(), List.of(unread.problem())));

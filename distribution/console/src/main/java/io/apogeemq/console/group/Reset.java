@@ -108,8 +108,8 @@ final class Reset {
         if (dropsRetries) {
             try {
                 Stream.concat(
-                                addresses().stream(),
-                                reset.othersWithRetries(group, addresses()).stream())
+                                masters.addresses().stream(),
+                                reset.othersWithRetries(group, masters.addresses()).stream())
                         .forEach(it -> admin.backlog().dropRetries(it, group, topic));
             } catch (MqException e) {
                 throw new HttpError(
@@ -120,11 +120,7 @@ final class Reset {
     }
 
     private OptionalLong retries() {
-        return reset.retries(group, topic, addresses(), true);
-    }
-
-    private List<String> addresses() {
-        return masters.brokers().stream().map(BrokerNode::address).toList();
+        return reset.retries(group, topic, masters.addresses(), true);
     }
 
     private ResetOffsetRequestHeader header(MessageQueue queue, long offset) {

@@ -46,6 +46,10 @@ public final class Lineup {
         return members.stream().filter(it -> !frozen.contains(it.address())).toList();
     }
 
+    public List<String> addresses() {
+        return brokers().stream().map(BrokerNode::address).toList();
+    }
+
     /** Why the others will not. */
     public List<String> missing() {
         return List.copyOf(missingByName().values());

@@ -165,8 +165,8 @@ public final class TopicChanges {
 
     private Loss loss(Call call, TopicPages.Name name) {
         Lineup masters = roster.of(name.topic()).masters();
-        List<String> addresses = masters.brokers().stream().map(BrokerNode::address).toList();
-        return new Loss(TopicDeletionPlan.of(admin, addresses, name.topic()), masters.missing());
+        return new Loss(
+                TopicDeletionPlan.of(admin, masters.addresses(), name.topic()), masters.missing());
     }
 
     private Changed delete(Call call, Deletion wanted) {

@@ -116,7 +116,7 @@ public final class TopicPages {
             boolean order,
             SortedMap<String, String> attributes) {}
 
-    /** The settings of a topic on each of its brokers, and what a deletion would take away. */
+    /** The settings of a topic on each of its brokers. */
     public record Settings(List<Setting> brokers, List<String> problems) {}
 
     /** One broker name in the route that clients get. */
