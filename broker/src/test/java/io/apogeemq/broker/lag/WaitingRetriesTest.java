@@ -1,5 +1,6 @@
 package io.apogeemq.broker.lag;
 
+import java.util.ArrayList;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -149,6 +150,31 @@ class WaitingRetriesTest {
                         .map(it -> it.property(PropertyKeys.RETRY_TOPIC).orElseThrow())
                         .sorted()
                         .toList());
+    }
+
+    @Test
+    void aDropInOneNamespaceSparesTheSameNamesInAnother() {
+        List<GroupDriver> groups = new ArrayList<>();
+        for (String namespace : List.of("red%", "blue%")) {
+            broker.createTopic(namespace + "T", 1, 6);
+            broker.send(namespace + "T", 0);
+            GroupDriver group = new GroupDriver(broker, namespace + "G").create();
+            MessageExt failed = broker.pullStored(namespace + "T", 0, 0).messages().get(0);
+            group.sendBack(failed, ONE_HOUR);
+            group.sendBack(failed, FIVE_HOURS);
+            groups.add(group);
+        }
+        broker.skip(Duration.ofMinutes(70));
+        groups.forEach(it -> awaitWaitingAndReady(it, 1, 1));
+
+        groups.get(0)
+                .ask(
+                        RequestCode.DROP_RETRIES,
+                        new ResetOffsetRequestHeader("red%T", "red%G", -1, -1, -1, true));
+        broker.skip(Duration.ofHours(5));
+
+        awaitWaitingAndReady(groups.get(1), 0, 2);
+        awaitWaitingAndReady(groups.get(0), 0, 0);
     }
 
     @Test

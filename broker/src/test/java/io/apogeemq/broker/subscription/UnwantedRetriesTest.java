@@ -1,5 +1,9 @@
 package io.apogeemq.broker.subscription;
 
+import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.subscription.Member.Way;
@@ -80,6 +84,29 @@ class UnwantedRetriesTest extends MembersFixture {
         mails.leave();
 
         assertGets(join(Way.POP, "*")::consume, "paid-1");
+        assertEquals(List.of(), deadLetters());
+    }
+
+    @Test
+    void aDropEndsARetryThatWasSetAside() {
+        Member one = join(Way.PUSH, "settled");
+        Member other = join(Way.PUSH, "paid");
+        
+        var failedOnce =
+                new SendMessageRequestHeader(
+                        "PG", RETRIES, "TBW102", 4, 0, 0, 0, 0, 1, false, 16, false, "brk-a");
+        String properties = "TAGS\1paid\2RETRY_TOPIC\1" + TOPIC;
+        BrokerFixture.get(broker.sendAsync(failedOnce, properties, new byte[1]));
+        sendRetry(TOPIC, "paid-redriven");
+        assertEquals(List.of(), one.consumeRetries());
+
+        var drop = new ResetOffsetRequestHeader(TOPIC, GROUP, -1, -1, -1, true);
+        assertEquals(ResponseCode.SUCCESS, broker.call(RequestCode.DROP_RETRIES, drop).code());
+        other.changeTo("settled");
+
+        assertGets(one::consumeRetries, "paid-redriven");
+        awaitAWholeTurn();
+        assertEquals(List.of(), one.consumeRetries());
         assertEquals(List.of(), deadLetters());
     }
 

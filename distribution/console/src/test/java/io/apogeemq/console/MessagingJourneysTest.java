@@ -222,6 +222,29 @@ class MessagingJourneysTest {
         browser.awaitText("#explanation .finding", "analytics");
     }
 
+    @Test
+    void aResetDropsRetriesIfItsBoxIsTicked() {
+        cluster.createTopic("poison", 1);
+        IntStream.range(0, 3).forEach(i -> traffic.send("poison", "pill"));
+        String preview = "/groups/tasters/reset?topic=poison&to=latest";
+        String waiting = "Retries that the group still gets: 3.";
+        try (PushConsumer failing =
+                traffic.consumer("tasters", "poison")
+                        .listener(message -> ConsumeResult.RETRY_LATER)
+                        .build()) {
+            Deadline.await(
+                    () -> cluster.http().get(preview).body().contains(waiting),
+                    () -> failing.group() + " has not failed its messages");
+        }
+
+        open(preview);
+        browser.click("[name=dropRetries]");
+        browser.click("#apply");
+
+        browser.awaitText("#moves h2", "The group was moved");
+        assertEquals(0, cluster.http().json("/api/v1" + preview).requireLong("retries"));
+    }
+
     private static void open(String path) {
         browser.open(cluster.console().url() + path);
     }

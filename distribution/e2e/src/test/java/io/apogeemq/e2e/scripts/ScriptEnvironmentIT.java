@@ -291,6 +291,15 @@ class ScriptEnvironmentIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"25, false", "26, true"})
+    void onlyAJavaThatKnowsTheOptionIsAllowedToChangeFinalFields(int java, boolean isGiven) {
+        String options =
+                onMachine(1024, 2, "java_feature() { echo " + java + "; }; native_access");
+
+        assertEquals(isGiven, options.contains("--enable-final-field-mutation=ALL-UNNAMED"));
+    }
+
     @Test
     void clusterExplainsAReadOnlyInstallInOneLine() {
         try (OsProcess refused = start(Map.of(), "cluster start 2m-noslave")) {
