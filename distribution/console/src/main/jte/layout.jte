@@ -53,7 +53,7 @@
     <button class="button quiet" type="button" data-open="keys" title="${ui.t("frame.keys")}" aria-label="${ui.t("frame.keys")}">@template.ui.icon(name = "keyboard")</button>
     @if(ui.visitor().isSignedIn())
       <form class="account" method="post" action="/sign-out">
-        @template.ui.icon(name = "users")<span id="user">${ui.visitor().name()}</span>
+        @template.ui.icon(name = "users")<a id="user" href="${Link.to("users", ui.visitor().name()).url()}">${ui.visitor().name()}</a>
         <button class="button small" id="sign-out" type="submit">${ui.t("frame.signOut")}</button>
       </form>
     @elseif(ui.visitor().maySignIn())
@@ -64,7 +64,7 @@
     <div id="stale" class="notice warn" role="status" hidden>@template.ui.icon(name = "warn")<div>${ui.t("frame.stale")} <span></span></div></div>
     <div class="page-head">
       <div>
-        @if(!parent.isEmpty())
+        @if(!parent.isEmpty() && ui.visitor().mayOpen(parent))
           <a class="parent" href="${Link.to(parent).url()}">${ui.t("nav." + parent)}</a>
         @endif
         <div class="title"><h1>${title}</h1>${badges}</div>

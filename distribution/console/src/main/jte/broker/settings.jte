@@ -1,3 +1,4 @@
+@import io.apogeemq.broker.config.SetKeys
 @import io.apogeemq.console.broker.BrokerPages
 @import io.apogeemq.console.broker.ChangedSetting
 @import io.apogeemq.console.frame.Ui
@@ -34,4 +35,17 @@
       </table>
     @endif
   </section>
+  @if(ui.policy().mayChange() && view.member().isOurs())
+    <section class="card card-head">
+      <div><h2>${ui.t("change.edit")}</h2><p class="muted">${ui.t("broker.edit.hint")}</p></div>
+      @template.ui.opener(ui = ui, dialog = "edit", text = ui.t("change.edit"), plain = true)
+    </section>
+    @template.ui.dialog(ui = ui, id = "edit", title = ui.t("change.edit.title", input.rows().broker()), action = ui.here().path(), submit = ui.t("change.save"), content = @`
+      <label class="field"><span>${ui.t("broker.edit.key")}</span>
+        <select name="key">@for(var key : SetKeys.all())<option>${key.name()}</option>@endfor</select>
+      </label>
+      <label class="field"><span>${ui.t("broker.edit.value")}</span><input name="value" required autocomplete="off"></label>
+      <label><input type="checkbox" name="dropUnconsumed" value="true"> ${ui.t("topic.edit.dropUnconsumed")}</label>
+    `)
+  @endif
 `)

@@ -102,7 +102,7 @@
                   @endif
                 </td>
               @endif
-              <th scope="row" class="mono"><a href="${row.url()}">${row.msgId()}</a><span class="below muted">${row.brokerName()}, ${ui.t("message.atOffset", Long.toString(row.queueOffset()))}</span></th>
+              <th scope="row" class="mono"><a href="${row.url()}">${row.msgId()}</a><span class="below muted">${row.brokerName()}, ${ui.t("message.atOffset", Long.toString(row.queueOffset()))}</span>@if(letter.reason().isPresent())<span class="below reason">${letter.reason().get()}</span>@endif</th>
               <td>@template.ui.time(ui = ui, millis = CarriedFrom.deadSince(row.properties(), row.storeTimestamp()), relative = true)</td>
               <td>${letter.originTopic()}</td>
               @if(ui.policy().showsContent())

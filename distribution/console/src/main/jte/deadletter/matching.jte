@@ -1,5 +1,6 @@
 @import io.apogeemq.console.deadletter.DeadLetterPages
 @import io.apogeemq.console.deadletter.Selection
+@import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @param Ui ui
 @param Selection selection
@@ -11,4 +12,5 @@
 <input type="hidden" name="from" value="${selection.from().isBlank() ? "" : String.valueOf(view.filter().beginMillis())}">
 <input type="hidden" name="to" value="${selection.to().isBlank() ? "" : String.valueOf(view.filter().endMillis())}">
 <p>${ui.t("dlq.everyPage")}</p>
+@template.change.plan(ui = ui, of = Link.to("dlq", selection.group(), "open"))
 @template.ui.partial(ui = ui, problems = view.problems())

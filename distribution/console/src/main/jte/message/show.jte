@@ -16,6 +16,9 @@
   @endif
 `, actions = @`
   <button class="button" type="button" data-copy="${message.msgId()}">${ui.t("message.copyId")}</button>
+  @if(message.recallHandle().isPresent())
+    @template.pending.act(ui = ui, action = Link.to("timers", "recall").with("recallHandle", message.recallHandle().get()), text = ui.t("pending.recall"), question = ui.t("pending.recall.question", message.msgId()))
+  @endif
   @if(view.isOpenLetter())
     @template.ui.opener(ui = ui, dialog = "redrive", text = ui.t("dlq.redrive"))
     @if(view.letterState().isPresent())

@@ -9,7 +9,7 @@
   @template.ui.problems(ui = ui, problems = view.problems())
   <section class="card">
     @if(view.messages().isEmpty())
-      @template.ui.empty(title = ui.t("pending.givenUp.none"), content = @`<p>${ui.t("pending.givenUp.about")}</p>`)
+      @template.ui.empty(title = view.next().isPresent() ? ui.t("message.noneYet", view.scanned()) : ui.t("pending.givenUp.none"), content = @`<p>${ui.t("pending.givenUp.about")}</p>`)
     @else
       <div class="table-wrap"><table aria-label="${ui.t("pending.givenUp")}">
         <thead><tr>
@@ -31,7 +31,7 @@
           @endfor
         </tbody>
       </table></div>
-      @template.message.more(ui = ui, shown = view.messages().size(), scanned = view.scanned(), next = view.next())
     @endif
+    @template.message.more(ui = ui, shown = view.messages().size(), scanned = view.scanned(), next = view.next())
   </section>
 `)

@@ -18,6 +18,9 @@
     @if(!view.problem().isEmpty())
       @template.ui.notice(tone = "bad", content = @`<span role="alert">${ui.t(view.problem())}</span>`)
     @endif
+    @if(view.hasNewPassword())
+      @template.ui.notice(content = @`<span role="status">${ui.t("session.changed")}</span>`)
+    @endif
     @if(view.isExposed())
       @template.ui.notice(tone = "warn", content = @`${ui.t("session.exposed")}`)
     @endif

@@ -17,6 +17,11 @@
     @template.change.flag(ui = ui, name = "readable", label = ui.t("topic.readable"), value = shown.value(it -> it.perm().contains("R")))
   </div>
   <p class="muted">${ui.t("topic.edit.queues")}</p>
+  !{var retention = shown.value(it -> it.attributes().getOrDefault(TopicAttributes.RETENTION.name(), ""));}
+  <label class="field"><span>${ui.t("topic.edit.retention")}</span>
+    <input name="retention" value="${retention.orElse("")}" placeholder="${retention.isEmpty() ? ui.t("change.differs") : null}" autocomplete="off" data-edit="default">
+    <small>${ui.t("topic.edit.retention.hint")}</small>
+  </label>
   @template.change.attributes(ui = ui, schema = TopicAttributes.SCHEMA, present = attributes, hint = ui.t("topic.attributes.hint"))
   <label><input type="checkbox" name="hideQueues" value="true"> ${ui.t("topic.edit.hideQueues")}</label>
   <label><input type="checkbox" name="dropUnconsumed" value="true"> ${ui.t("topic.edit.dropUnconsumed")}</label>

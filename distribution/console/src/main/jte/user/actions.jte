@@ -9,7 +9,10 @@
 <%-- The buttons and dialogs that change a user. It has an account for each way in which brokers know it. --%>
 !{String name = accounts.get(0).name();}
 !{Link home = Link.to("users", name);}
-@template.ui.opener(ui = ui, dialog = "rule", text = ui.t("user.rule.add"))
+!{boolean isSuper = ui.visitor().mayOpen("users");}
+@if(isSuper)
+  @template.ui.opener(ui = ui, dialog = "rule", text = ui.t("user.rule.add"))
+@endif
 @template.ui.dialog(ui = ui, id = "rule", title = ui.t("user.rule.add"), action = home.slash("rules").url(), submit = ui.t("user.rule.submit"), content = @`
   <div class="fields">
     <label class="field"><span>${ui.t("user.resource")}</span>
@@ -25,6 +28,7 @@
       @for(Action action : Action.values())
         <label><input type="checkbox" name="actions" value="${action.toString()}"> ${action.toString()}</label>
       @endfor
+      <label><input type="checkbox" name="actions" value="All"> All</label>
     </div>
     <small>${ui.t("user.actions.hint")}</small>
   </div>
@@ -37,7 +41,7 @@
 @template.ui.dialog(ui = ui, id = "password", title = ui.t("user.password.change"), action = home.url(), submit = ui.t("change.save"), content = @`
   <p class="muted">${ui.t("user.password.hint")}</p>
   @template.user.password(ui = ui)
-  <label><input type="checkbox" name="rotation" value="start"> ${ui.t("user.rotation.start")}</label>
+  <label><input type="checkbox" name="rotation" value="start" checked="${!isSuper}" required="${!isSuper}"> ${ui.t("user.rotation.start")}</label>
   @template.change.partial(ui = ui, problems = problems)
 `)
 @if(accounts.stream().anyMatch(Account::rotating))

@@ -16,16 +16,18 @@
   @endif
 `, content = @`
   @template.ui.problems(ui = ui, problems = view.user().problems())
-  @if(!view.user().oldPasswordClients().isEmpty())
-    @template.ui.notice(tone = "warn", content = @`${ui.t("user.oldPasswordClients", String.join("; ", view.user().oldPasswordClients()))}`)
-  @endif
+  <div class="stack optional" id="old-password" data-live="${changeable.stream().anyMatch(Account::rotating) ? "5" : null}">
+    @if(!view.user().oldPasswordClients().isEmpty())
+      @template.ui.notice(tone = "warn", content = @`${ui.t("user.oldPasswordClients", String.join("; ", view.user().oldPasswordClients()))}`)
+    @endif
+  </div>
   @for(UserPages.Variant variant : view.user().variants())
     !{String brokers = String.join(", ", variant.brokers());}
     @if(variant.user().isEmpty())
       @template.ui.notice(tone = "warn", content = @`${ui.t("user.absent", brokers)}`)
     @else
       !{Account user = variant.user().get();}
-      !{boolean mayChange = ui.policy().mayChange() && !user.isReadOnly();}
+      !{boolean mayChange = ui.policy().mayChange() && !user.isReadOnly() && ui.visitor().mayOpen("users");}
       @if(user.isReadOnly())
         @template.ui.notice(content = @`${ui.t("user.readOnly", user.source())}`)
       @endif
@@ -96,7 +98,7 @@
         <tbody>
           @for(UserPages.Ruling ruling : view.rulings().get().brokers())
             <tr>
-              <th scope="row"><a href="${Link.broker(ruling.brokerName()).url()}">${ruling.brokerName()}</a></th>
+              <th scope="row">@template.ui.broker(ui = ui, name = ruling.brokerName())</th>
               <td>@template.ui.badge(tone = ruling.allowed() ? "ok" : "bad", text = ui.t(ruling.allowed() ? "user.allow" : "user.deny"))</td>
               <td class="wrap">
                 <div class="${ruling.rule().isEmpty() ? "" : "mono"}">${ruling.rule().isEmpty() ? ruling.reason() : ruling.rule()}</div>

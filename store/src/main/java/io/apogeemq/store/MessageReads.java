@@ -9,10 +9,12 @@ import io.apogeemq.store.read.ArchiveNotReady;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TimeBoundary;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** The part of the store that finds messages and the bounds of queues. Safe for any thread. */
 public interface MessageReads {
@@ -122,6 +124,10 @@ public interface MessageReads {
      * such queue.
      */
     long offsetByTime(String topic, int queueId, long timestamp, TimeBoundary boundary);
+
+    /** Tells the bytes of up to so many records without reading them. A packed queue tells none. */
+    void recordSizes(String topic, int queueId, long from, int count, IntConsumer use)
+            throws IOException;
 
     /** Store time of one message, {@link MessageStore#NONE} if there is none. */
     long storeTimestamp(String topic, int queueId, long queueOffset);

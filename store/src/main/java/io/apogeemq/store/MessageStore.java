@@ -55,6 +55,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -542,6 +543,12 @@ public final class MessageStore
     @Override
     public long physicalOffset(String topic, int queueId, long queueOffset) {
         return parts.queueReads.physicalOffset(topic, queueId, queueOffset);
+    }
+
+    @Override
+    public void recordSizes(String topic, int queueId, long from, int count, IntConsumer use)
+            throws IOException {
+        parts.queueReads.recordSizes(topic, queueId, from, count, use);
     }
 
     /** Store time of the oldest record, {@link #NONE} if the log is empty. */

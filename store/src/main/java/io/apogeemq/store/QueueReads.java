@@ -11,6 +11,7 @@ import io.apogeemq.store.light.LightQueueView;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.DeletedTopics;
+import io.apogeemq.store.queue.EntryBuffer;
 import io.apogeemq.store.read.LightReader;
 import io.apogeemq.store.read.LogQueue;
 import io.apogeemq.store.read.MessageReader;
@@ -18,10 +19,13 @@ import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Looks the queues of the log up by name. No other reader tells their kinds apart.
@@ -102,6 +106,19 @@ final class QueueReads {
             } else if (later.cause() == Later.Cause.REPAIR) {
                 return later.physicalOffset();
             }
+        }
+    }
+
+    void recordSizes(String topic, int queueId, long from, int count, IntConsumer use)
+            throws IOException {
+        ConsumeQueue queue = queues.find(topic, queueId).orElse(null);
+        if (queue != null && !queue.isPacked() && from >= queue.minOffset()) {
+            var entries = new EntryBuffer(count);
+            queue.read(from, count, entries);
+            IntStream.range(0, entries.count())
+                    .filter(entries::hasMessage)
+                    .map(entries::recordBytes)
+                    .forEach(use);
         }
     }
 

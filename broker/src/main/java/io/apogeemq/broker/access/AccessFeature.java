@@ -38,6 +38,7 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
 import io.apogeemq.remoting.protocol.user.UserRequestHeader;
@@ -50,6 +51,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Users and their rules: gives them to the guard of requests, and serves their administration. */
@@ -63,6 +65,10 @@ public final class AccessFeature {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration SEALING_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Permission OF_USER = aboutItself(in -> in.stringOr("username", ""));
+    private static final Permission OF_SUBJECT =
+            aboutItself(in -> in.stringOr("subject", "").replaceFirst("^User:", ""));
 
     private final UserDirectory directory;
     private final AccessConfig config;
@@ -117,7 +123,7 @@ public final class AccessFeature {
         serveChange.accept(AUTH_CREATE_ACL, acls::put);
         serveChange.accept(AUTH_UPDATE_ACL, acls::put);
         serveChange.accept(AUTH_DELETE_ACL, acls::delete);
-        host.serve(ROTATE_PASSWORD, users::rotate, SUPER_USER, ADMIN, MASTER);
+        host.serve(ROTATE_PASSWORD, users::rotate, OF_USER, ADMIN, MASTER);
         host.serve(
                 GET_OLD_PASSWORD_CLIENTS,
                 (request, reply) ->
@@ -127,10 +133,10 @@ public final class AccessFeature {
                                                 request.fields()
                                                         .as(UserRequestHeader.class)
                                                         .username())),
-                looking,
+                OF_USER.reading(),
                 ADMIN,
                 ANY_ROLE);
-        host.serve(AUTH_GET_USER, users::get, looking, ADMIN, ANY_ROLE);
+        host.serve(AUTH_GET_USER, users::get, OF_USER.reading(), ADMIN, ANY_ROLE);
         host.serve(AUTH_LIST_USER, users::list, looking, ADMIN, ANY_ROLE);
         host.serve(GET_ADMINISTRATORS, this::versions, looking, ADMIN, ANY_ROLE);
         host.serve(
@@ -142,9 +148,9 @@ public final class AccessFeature {
         host.serve(GET_NEWER_USERS, newer::serve, Permission.SERVER, ADMIN, ANY_ROLE);
         host.serve(EXPORT_USER, users::export, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(IMPORT_USER, users::importUser, SUPER_USER, ADMIN, MASTER);
-        host.serve(AUTH_GET_ACL, acls::get, looking, ADMIN, ANY_ROLE);
+        host.serve(AUTH_GET_ACL, acls::get, OF_SUBJECT.reading(), ADMIN, ANY_ROLE);
         host.serve(AUTH_LIST_ACL, acls::list, looking, ADMIN, ANY_ROLE);
-        host.serve(EXPLAIN_ACCESS, explainer::explain, looking, ADMIN, ANY_ROLE);
+        host.serve(EXPLAIN_ACCESS, explainer::explain, OF_USER.reading(), ADMIN, ANY_ROLE);
         host.serve(UPDATE_AND_CREATE_ACL_CONFIG, accounts::update, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(DELETE_ACL_CONFIG, accounts::delete, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(
@@ -182,6 +188,12 @@ public final class AccessFeature {
             host.guard().reportRulesProblem(outside.files()::problem);
             host.every(POLL_INTERVAL, "acl-polling", () -> reload(outside.files()), host.admin());
         }
+    }
+
+    private static Permission aboutItself(Function<HeaderFields, String> user) {
+        return Permission.changing(
+                "super user, or the user that it names",
+                (request, rights) -> rights.requireSuperUserOr(user.apply(request.fields())));
     }
 
     /** Hot. Servers of RocketMQ 4 are known by their white addresses. */

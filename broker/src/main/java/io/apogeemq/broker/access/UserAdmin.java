@@ -7,6 +7,7 @@ import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.user.ListUsersRequestHeader;
@@ -130,9 +131,24 @@ final class UserAdmin {
                                         + "' had only one password; if this broker has missed the rotation, that is the old one");
                     }
                     List<Secret> secrets = rotated(user, wanted.password());
+                    if (!reply.rights().isSuperUser() && !secrets.equals(user.secrets())) {
+                        requireOwner(request, reply);
+                    }
                     return Change.to(old.withSealed(changes.seal(name, secrets)))
                             .warning(passwords.check(request, view, name, secrets.get(0).reveal()));
                 });
+    }
+
+    /** A rotation may answer a leak, so the old password must not win the account back. */
+    private static void requireOwner(RemotingCommand request, Reply reply) {
+        if (reply.rights().hasOldPassword()) {
+            throw new RequestRefused(
+                    ResponseCode.NO_PERMISSION,
+                    "a rotation is under way: sign with the new password");
+        }
+        if (request.fields().has(UserRequestHeader.IMPORTED)) {
+            reply.rights().requireSuperUser();
+        }
     }
 
     private static List<Secret> rotated(User user, String password) {
@@ -181,7 +197,9 @@ final class UserAdmin {
     void get(RemotingCommand request, Reply reply) {
         UserDirectory.View view = directory.view();
         Optional<User> user = view.rules().user(nameIn(request, reply));
-        if (user.isPresent() && offersPasswordOf(user.get(), request.bodyBytes())) {
+        if (user.isPresent()
+                && reply.rights().isSuperUser()
+                && offersPasswordOf(user.get(), request.bodyBytes())) {
             reply.succeedWithRemark(UserInfo.PASSWORD_MATCHES);
         } else {
             Answers.found(reply, user.map(it -> infoOf(view, it)));

@@ -52,6 +52,7 @@ final class DivertProcessor implements RequestProcessor {
                     "Update on both groups, Sub on the topic, and Pub on the target",
                     (request, rights) -> {
                         DivertOrder order = WireJson.read(request.bodyBytes(), DivertOrder.class);
+                        rights.noteDryRun(order.dryRun());
                         rights.requireGroup(order.group(), List.of(UPDATE));
                         rights.requireGroup(order.targetGroup(), List.of(UPDATE));
                         rights.requireTopic(order.topic(), Rights.SUB);

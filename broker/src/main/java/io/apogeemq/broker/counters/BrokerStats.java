@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -369,15 +368,6 @@ public final class BrokerStats {
     public double sendByteRate(String topic) {
         Inflow inflow = intoTopics.get(topic);
         return inflow == null ? 0 : inflow.inMinute(History.BYTES, clock.millis()).perSecond();
-    }
-
-    /** The bytes in the log for each message that a topic has got since the start; empty without any. */
-    public OptionalDouble meanBytes(String topic) {
-        Inflow inflow = intoTopics.get(topic);
-        long messages = inflow == null ? 0 : inflow.messages();
-        return messages == 0
-                ? OptionalDouble.empty()
-                : OptionalDouble.of((double) inflow.bytes() / messages);
     }
 
     private double perSecond(Traffic traffic) {

@@ -213,7 +213,14 @@ final class GroupAdmin {
             }
         }
         confirmations.requireReplicas();
-        updated.forEach(group -> groups.charges().saving(group, reply));
+        for (SubscriptionGroupConfig group : updated) {
+            String name = group.groupName();
+            var present =
+                    Optional.ofNullable(groups.findOrNull(name))
+                            .map(SubscriptionGroupConfigJson::body);
+            reply.rights().noteValues(name, present, SubscriptionGroupConfigJson.body(group));
+            groups.charges().saving(group, reply);
+        }
         groups.putAll(updated);
         for (SubscriptionGroupConfig group : wanted) {
             GroupAttributes.warnings(group.attributes())

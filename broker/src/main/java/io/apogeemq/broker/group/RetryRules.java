@@ -22,11 +22,14 @@ public final class RetryRules {
     /** Level of the first retry; each further one is a level higher. */
     private static final int FIRST_LEVEL = 3;
 
+    /** After so many new groups, the limits of deleted ones are forgotten. */
+    private static final int SWEEP_GROUPS = 256;
+
     private final int delayLevels;
     private final GroupConfigs groups;
     private final QueueLocks locks;
 
-    /** By group: the limit that its consumers last named, where that is not the group's own. */
+    /** By group: the limit that its consumers last named; negative: the group's own. */
     private final Map<String, Integer> askedLimits = new ConcurrentHashMap<>();
 
     /**
@@ -95,18 +98,27 @@ public final class RetryRules {
         return isDead ? header.to(GroupName.deadLetterTopic(name), 0) : header;
     }
 
-    /** Notes the limit of a consumer that sends a message back; negative: the group's. */
-    public void noteLimit(SubscriptionGroupConfig group, int askedLimit) {
-        if (limit(group, askedLimit) == group.retryMaxTimes()) {
-            askedLimits.remove(group.groupName());
-        } else if (askedLimits.put(group.groupName(), askedLimit) == null) {
-            askedLimits.keySet().removeIf(name -> groups.findOrNull(name) == null);
+    /** Notes the limit of a consumer that pops, or sends a message back; negative: the group's. Hot. */
+    public void noteLimit(String group, int askedLimit) {
+        Integer known = askedLimits.get(group);
+        if ((known == null || known != askedLimit) && groups.findOrNull(group) != null) {
+            askedLimits.put(group, askedLimit);
+            if (known == null && askedLimits.size() % SWEEP_GROUPS == 0) {
+                askedLimits.keySet().removeIf(name -> groups.findOrNull(name) == null);
+            }
         }
     }
 
-    /** How many retries a pulled message gets, as far as the group's consumers have told this master. */
+    /** How many retries a pulled message gets; 0 until a consumer has told this master. */
     public int limitOf(String group) {
-        return askedLimits.getOrDefault(group, configuredLimitOf(group));
+        int asked = askedLimits.getOrDefault(group, 0);
+        return asked < 0 ? configuredLimitOf(group) : asked;
+    }
+
+    /** The same for a popped message, whose consumer can only lower the broker's limit. */
+    public int limitOfPopped(String group, int ofBroker) {
+        int asked = askedLimits.getOrDefault(group, 0);
+        return asked < 0 ? ofBroker : Math.min(asked, ofBroker);
     }
 
     /** The limit in the group's settings; 0 if there is no such group. */

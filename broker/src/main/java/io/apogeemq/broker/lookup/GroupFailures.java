@@ -165,23 +165,25 @@ final class GroupFailures {
             return isAgain ? Optional.of(state(Kind.CONSUMED, group, copy)) : Optional.empty();
         }
         int failures = copy.reconsumeTimes() + lease.map(LeaseState::attempts).orElse(0);
+        int ofBroker =
+                Math.max(
+                        rules.configuredLimitOf(group),
+                        lease.map(LeaseState::minRetries).orElse(0));
         int limit =
                 lease.isPresent() || copy.poppedTopic().isPresent()
-                        ? Math.max(
-                                rules.configuredLimitOf(group),
-                                lease.map(LeaseState::minRetries).orElse(0))
+                        ? rules.limitOfPopped(group, ofBroker)
                         : rules.limitOf(group);
         long putOffUntil = lease.map(LeaseState::putOffUntil).orElse(0L);
         if (putOffUntil > 0) {
             return Optional.of(
-                    failures < limit
+                    failures < ofBroker
                             ? retry(group, copy, failures + 1, putOffUntil, limit)
                             : new MessageState(
                                     Kind.OUT_OF_RETRIES,
                                     group,
                                     putOffUntil,
                                     0,
-                                    limit,
+                                    ofBroker,
                                     copy.offsetId()));
         }
         if (isRedriven && failures == 0) {

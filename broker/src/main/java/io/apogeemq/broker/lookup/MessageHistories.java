@@ -319,7 +319,7 @@ final class MessageHistories {
                 RetryRules rules = core.groups().retries();
                 int limit =
                         record.poppedTopic().isPresent()
-                                ? rules.configuredLimitOf(group)
+                                ? rules.limitOfPopped(group, rules.configuredLimitOf(group))
                                 : rules.limitOf(group);
                 add(
                         MessageEvent.of(

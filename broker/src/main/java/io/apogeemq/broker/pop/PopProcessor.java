@@ -5,6 +5,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.history.DeliveryNotes;
 import io.apogeemq.broker.offset.FirstOffsets;
 import io.apogeemq.broker.offset.Progress;
@@ -65,6 +66,7 @@ final class PopProcessor implements RequestProcessor {
     private final LeaseKeeper keeper;
     private final UnorderedReads unordered;
     private final GroupConfigs groups;
+    private final RetryRules retries;
     private final AckPolicy acks;
     private final AckPolicy patientAcks;
     private final ReceiptAnswers receipts;
@@ -89,6 +91,7 @@ final class PopProcessor implements RequestProcessor {
         this.keeper = keeper;
         this.unordered = unordered;
         this.groups = core.groups().configs();
+        this.retries = core.groups().retries();
         this.failures = new LogThrottle(Duration.ofSeconds(10), parts.clock());
         this.acks = core.acks().withinClientPatience();
         this.stats = core.stats().counters();
@@ -110,6 +113,9 @@ final class PopProcessor implements RequestProcessor {
             groups.findOrCreate(header.consumerGroup(), reply);
             groups.makeOrderlyIfNew(header.consumerGroup());
         }
+        retries.noteLimit(
+                header.consumerGroup(),
+                request.fields().intOr(PopMessageRequestHeader.MAX_RETRIES, -1));
         start(header, parts.gate().choice(), request, reply);
     }
 

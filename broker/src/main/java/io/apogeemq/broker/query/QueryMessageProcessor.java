@@ -8,9 +8,11 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
@@ -41,7 +43,15 @@ public final class QueryMessageProcessor {
             Permission.using(
                     "Sub or Get on the topic",
                     (request, rights) -> {
-                        rights.requireReading(request.fields().requireString("topic"));
+                        String topic = request.fields().requireString("topic");
+                        if (OnlyVisible.isAskedIn(request) && !rights.mayRead(topic)) {
+                            // A tool looks for related records, so nobody has tried a forbidden
+                            // topic.
+                            throw Reason.NOT_AUTHORIZED.refusal(
+                                    "user '%s' needs Sub or Get on topic '%s'"
+                                            .formatted(rights.user(), topic));
+                        }
+                        rights.requireReading(topic);
                     });
 
     /** Upper limit of the requested number. */

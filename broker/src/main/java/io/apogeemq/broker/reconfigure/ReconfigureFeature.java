@@ -47,7 +47,7 @@ public final class ReconfigureFeature {
         host.serve(
                 PREVIEW_RETENTION,
                 config::previewRetention,
-                Permission.cluster(UPDATE),
+                Permission.cluster(UPDATE).reading(),
                 ADMIN,
                 ANY_ROLE);
         host.serve(REMOVE_SETTING, config::remove, Permission.cluster(UPDATE), ADMIN, MASTER);

@@ -41,7 +41,7 @@ public final class Returns {
                         PropertyKeys.REAL_TOPIC,
                         PropertyKeys.REAL_QUEUE_ID,
                         PropertyKeys.DLQ_MEMBERS_DIFFER,
-                        PropertyKeys.DLQ_UNDELIVERABLE)
+                        PropertyKeys.DLQ_REASON)
                 .with(PropertyKeys.RETRY_TOPIC, origin)
                 .with(PropertyKeys.ORIGIN_MESSAGE_ID, originId(message))
                 .withReconsumeTimes(message.reconsumeTimes() + 1);

@@ -150,7 +150,7 @@ public final class SendBackProcessor implements RequestProcessor {
         }
         ackPolicy.requireReplicas();
         SubscriptionGroupConfig group = rules.group(asked.group(), reply);
-        String why = request.fields().stringOr(ConsumerSendMsgBackRequestHeader.UNDELIVERABLE, "");
+        String why = request.fields().stringOr(ConsumerSendMsgBackRequestHeader.REASON, "");
         Optional<MappedSlice> found = store.message(asked.offset());
         if (found.isEmpty() && asked.offset() < store.offsets().max()) {
             var fetched =
@@ -192,7 +192,7 @@ public final class SendBackProcessor implements RequestProcessor {
     private void sendBack(
             Optional<MappedSlice> found,
             ConsumerSendMsgBackRequestHeader asked,
-            String whyUndeliverable,
+            String reason,
             SubscriptionGroupConfig group,
             LanguageCode client,
             Reply reply,
@@ -208,7 +208,9 @@ public final class SendBackProcessor implements RequestProcessor {
             PopRetries.poppedTopic(message)
                     .ifPresent(topic -> reply.rights().requireStored(topic, Rights.SUB));
             requireRightMessage(message, asked);
-            rules.noteLimit(group, asked.maxReconsumeTimes());
+            if (asked.delayLevel() >= 0) { // a dead letter is asked for without a limit
+                rules.noteLimit(group.groupName(), asked.maxReconsumeTimes());
+            }
             boolean isDead =
                     rules.isDead(
                             group,
@@ -238,7 +240,7 @@ public final class SendBackProcessor implements RequestProcessor {
                                                             message,
                                                             originTopic(asked.group(), message),
                                                             target.topicName()),
-                                                    whyUndeliverable)),
+                                                    reason)),
                             mayBlock);
             count(asked.group(), message, receipt.recordBytes(), retry.isEmpty());
             ackPolicy.acknowledge(receipt.endOffset(), true, reply, AckPolicy.Answers.PLAIN);
@@ -252,7 +254,7 @@ public final class SendBackProcessor implements RequestProcessor {
         String text =
                 why.substring(0, Math.min(why.length(), MAX_REASON_CHARS))
                         .replaceAll("\\p{Cntrl}", " ");
-        Copy explained = letter.with(PropertyKeys.DLQ_UNDELIVERABLE, text);
+        Copy explained = letter.with(PropertyKeys.DLQ_REASON, text);
         return explained.fits() ? explained : letter;
     }
 

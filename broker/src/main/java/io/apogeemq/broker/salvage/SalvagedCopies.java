@@ -109,6 +109,7 @@ final class SalvagedCopies {
     /** Answers when the whole log is confirmed, so also the messages that were left out. */
     void append(RemotingCommand request, Reply reply) throws IOException {
         LogPositionHeader known = request.fields().as(LogPositionHeader.class);
+        reply.rights().noteDryRun(known.isDryRun());
         byte[] records = request.bodyBytes();
         List<MessageExt> messages = RecordDecoder.decodeAll(records);
         if (!messages.stream()

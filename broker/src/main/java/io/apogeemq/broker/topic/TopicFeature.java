@@ -125,7 +125,8 @@ public final class TopicFeature {
                 MASTER);
         host.serve(
                 UPDATE_AND_CREATE_TOPIC_LIST, topics::createOrUpdateAll, CREATE_ALL, ADMIN, MASTER);
-        host.serve(PREVIEW_TOPIC_UPDATE, topics::previewUpdate, CREATE_ALL, ADMIN, MASTER);
+        host.serve(
+                PREVIEW_TOPIC_UPDATE, topics::previewUpdate, CREATE_ALL.reading(), ADMIN, MASTER);
         host.serve(DELETE_TOPIC_IN_BROKER, topics::delete, Permission.topic(DELETE), ADMIN, MASTER);
         host.serve(
                 GET_TOPIC_CONFIG,

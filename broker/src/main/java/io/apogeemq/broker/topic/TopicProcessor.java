@@ -18,6 +18,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.SettingScope;
@@ -126,7 +127,7 @@ public final class TopicProcessor {
         if (!header.force()) {
             requireHarmless(checked);
         }
-        topics.charges().saving(checked, reply);
+        saving(checked, reply);
         topics.createOrUpdate(checked);
         log.info("topic set by an administrator topic={} config={}", wanted.topicName(), wanted);
         answerWhenRegistered(confirmations.confirm(), reply);
@@ -142,10 +143,17 @@ public final class TopicProcessor {
         if (!request.fields().booleanOr("force", false)) {
             wanted.forEach(this::requireHarmless);
         }
-        wanted.forEach(topic -> topics.charges().saving(topic, reply));
+        wanted.forEach(topic -> saving(topic, reply));
         topics.createOrUpdateAll(wanted);
         log.info("topics set by an administrator count={}", wanted.size());
         answerWhenRegistered(confirmations.confirm(), reply);
+    }
+
+    private void saving(TopicConfig wanted, Reply reply) {
+        String name = wanted.topicName();
+        Optional<JsonBody> present = topics.find(name).map(TopicConfigJson::body);
+        reply.rights().noteValues(name, present, TopicConfigJson.body(wanted));
+        topics.charges().saving(wanted, reply);
     }
 
     /** Handles PREVIEW_TOPIC_UPDATE. */

@@ -12,7 +12,6 @@ import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToDoubleBiFunction;
 
 /**
  * Answers LIST_TOPIC_SUMMARIES, so that a list of thousands of topics needs no request for each.
@@ -50,23 +49,19 @@ final class TopicSummaryRequests {
                         .flatMap(name -> topics.find(name).stream())
                         .toList();
         Map<String, Integer> queueCounts = store.queueCounts();
-        ToDoubleBiFunction<String, Integer> meanBytes = sizes.forOneList();
+        MessageSizes.Round estimates = sizes.forOneList();
         List<TopicSummary> rows = new ArrayList<>();
         for (TopicConfig topic :
                 remaining.subList(0, Math.min(TOPICS_PER_PAGE, remaining.size()))) {
             String name = topic.topicName();
             long messages = 0;
-            int usedQueue = 0;
-            for (int queueId = queueCounts.getOrDefault(name, 0) - 1; queueId >= 0; queueId--) {
-                long first = store.minOffset(name, queueId);
-                long stored = Math.max(0, store.maxOffset(name, queueId) - first);
-                usedQueue = stored > 0 ? queueId : usedQueue;
-                messages += stored;
+            int queues = queueCounts.getOrDefault(name, 0);
+            for (int queueId = 0; queueId < queues; queueId++) {
+                messages +=
+                        Math.max(
+                                0, store.maxOffset(name, queueId) - store.minOffset(name, queueId));
             }
-            long bytes =
-                    messages == 0
-                            ? 0
-                            : Math.round(messages * meanBytes.applyAsDouble(name, usedQueue));
+            long bytes = estimates.bytesOf(name, queues, messages);
             rows.add(
                     TopicSummary.of(topic, messages, stats.sendRate(name))
                             .withBytes(bytes, stats.sendByteRate(name)));

@@ -1,17 +1,17 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.ack.Replicas;
+import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class ReceiptAnswersTest {
     private final PopTopics popped =
-            new PopTopics(new ConsumerOffsets((topic, queueId) -> 0, Clock.SYSTEM),
+            new PopTopics(
+                    new ConsumerOffsets((topic, queueId) -> 0, Clock.SYSTEM),
                     new LongPollTable(BrokerFixture.config(Path.of("unused")).pull()),
                     null,
                     null,

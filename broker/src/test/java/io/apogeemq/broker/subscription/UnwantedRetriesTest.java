@@ -1,15 +1,15 @@
 package io.apogeemq.broker.subscription;
 
-import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
-import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.subscription.Member.Way;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +91,7 @@ class UnwantedRetriesTest extends MembersFixture {
     void aDropEndsARetryThatWasSetAside() {
         Member one = join(Way.PUSH, "settled");
         Member other = join(Way.PUSH, "paid");
-        
+
         var failedOnce =
                 new SendMessageRequestHeader(
                         "PG", RETRIES, "TBW102", 4, 0, 0, 0, 0, 1, false, 16, false, "brk-a");

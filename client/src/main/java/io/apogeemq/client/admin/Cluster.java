@@ -187,7 +187,7 @@ public final class Cluster {
     private SortedMap<String, String> config(String brokerAddress, CommandHeader header) {
         Answer answer =
                 calls.ask(
-                        "the settings of broker '" + brokerAddress + "'",
+                        "the request for the settings of broker '" + brokerAddress + "'",
                         brokerAddress,
                         RequestCode.GET_BROKER_CONFIG,
                         header);
@@ -275,7 +275,7 @@ public final class Cluster {
     }
 
     private FreeDiskPlan freeDisk(String address, int code, FreeDiskOrder order) {
-        String what = "the holders of the log of broker '" + address + "'";
+        String what = "the request for the holders of the log of broker '" + address + "'";
         return calls.ask(what, address, code, order.toJson()).as(FreeDiskPlan.class);
     }
 

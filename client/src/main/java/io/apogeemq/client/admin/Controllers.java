@@ -42,7 +42,7 @@ public final class Controllers {
     /** The masters and members of broker groups. Unknown names are left out. */
     public SyncStateData groups(String controller, List<String> brokerNames) {
         return calls.ask(
-                        "the in-sync sets of " + brokerNames,
+                        "the request for the in-sync sets of " + brokerNames,
                         leader(controller),
                         RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
                         WireJson.bytes(
@@ -90,7 +90,7 @@ public final class Controllers {
     /** The effective settings of this one controller. */
     public SortedMap<String, String> config(String controller) {
         return calls.ask(
-                        "the settings of controller '" + controller + "'",
+                        "the request for the settings of controller '" + controller + "'",
                         controller,
                         RequestCode.GET_CONTROLLER_CONFIG)
                 .as(PropertiesText::read);

@@ -163,7 +163,7 @@ public final class DeadLetters {
                 new TopicReader(calls, topic, GroupName.TOOLS_CONSUMER, topics.route(topic));
         if (reader.queues().isEmpty()) { // as RocketMQ 4.9 creates them
             throw new NotFoundException(
-                    "the dead letters of group '"
+                    "the request for the dead letters of group '"
                             + group
                             + "' can't be read: change the permission of their topic with 'mqadmin"
                             + " updateTopic -c DefaultCluster -t "
@@ -200,7 +200,7 @@ public final class DeadLetters {
     /** The dead letters of a group on one broker; empty if it keeps no states, as RocketMQ's. */
     public Optional<LetterQueue> states(String brokerAddress, String group) {
         return calls.askIfSupported(
-                        "the states of the dead letters of group '" + group + "'",
+                        "the request for the states of the dead letters of group '" + group + "'",
                         brokerAddress,
                         RequestCode.GET_DEAD_LETTER_STATES,
                         new ConsumerGroupHeader(group))

@@ -100,7 +100,7 @@ public final class FlowControl {
     public SortedSet<String> pausedTopics(String brokerAddress, String group) {
         Answer all =
                 calls.ask(
-                        "the pauses of group '" + group + "'",
+                        "the request for the pauses of group '" + group + "'",
                         brokerAddress,
                         RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG);
         SortedSet<String> paused = new TreeSet<>();

@@ -170,7 +170,7 @@ public final class Groups {
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                         () ->
                                 calls.ask(
-                                        "the queues of group '" + group + "'",
+                                        "the request for the queues of group '" + group + "'",
                                         brokerAddress,
                                         RequestCode.QUERY_ASSIGNMENT,
                                         all.toJson()))
@@ -184,7 +184,7 @@ public final class Groups {
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                         () ->
                                 calls.ask(
-                                        "the consume modes",
+                                        "the request for the consume modes",
                                         brokerAddress,
                                         RequestCode.GET_ALL_MESSAGE_REQUEST_MODE))
                 .map(answer -> answer.as(RequestModes.class).all())
@@ -223,7 +223,7 @@ public final class Groups {
 
     /** The members of a group connected to one broker; empty if none. */
     public Optional<ConsumerConnection> members(String brokerAddress, String group) {
-        String what = "the members of group '" + group + "'";
+        String what = "the request for the members of group '" + group + "'";
         var header = new ConsumerGroupHeader(group);
         return AdminCalls.unless(
                         ResponseCode.CONSUMER_NOT_ONLINE,
@@ -308,7 +308,7 @@ public final class Groups {
     /** The settings of a group on one broker; empty if it doesn't exist. */
     public Optional<SubscriptionGroupConfig> config(String brokerAddress, String group) {
         return calls.find(
-                        "the settings of group '" + group + "'",
+                        "the request for the settings of group '" + group + "'",
                         brokerAddress,
                         RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
                         new GroupHeader(group))
@@ -320,7 +320,7 @@ public final class Groups {
         Set<ClientConnection> members = new LinkedHashSet<>();
         for (String address : topics.addresses(topic, Optional.empty())) {
             calls.find(
-                            "the members of producer group '" + group + "'",
+                            "the request for the members of producer group '" + group + "'",
                             address,
                             RequestCode.GET_PRODUCER_CONNECTION_LIST,
                             new GetProducerConnectionListRequestHeader(group))

@@ -31,7 +31,10 @@ public final class Growth {
 
     /** The plans in which a broker takes part. Slaves answer too. */
     public List<GrowthPlan> plans(String brokerAddress) {
-        return calls.ask("the plans of growth", brokerAddress, RequestCode.GET_GROWTH_PLANS)
+        return calls.ask(
+                        "the request for the plans of growth",
+                        brokerAddress,
+                        RequestCode.GET_GROWTH_PLANS)
                 .as(GrowthPlanList.class)
                 .plans();
     }
@@ -40,7 +43,7 @@ public final class Growth {
     public Optional<GrowthPlan> plan(String brokerAddress, String topic) {
         return calls
                 .ask(
-                        "the plans of growth",
+                        "the request for the plans of growth",
                         brokerAddress,
                         RequestCode.GET_GROWTH_PLANS,
                         new TopicHeader(topic))

@@ -138,13 +138,16 @@ public final class Inspections {
 
     /** Whom a broker or NameServer serves only because it stands open. */
     public ToleratedClients tolerated(String serverAddress) {
-        return calls.ask("the tolerated clients", serverAddress, RequestCode.GET_TOLERATED_CLIENTS)
+        return calls.ask(
+                        "the request for the tolerated clients",
+                        serverAddress,
+                        RequestCode.GET_TOLERATED_CLIENTS)
                 .as(ToleratedClients.class);
     }
 
     /** What a broker, NameServer or controller refuses, and whether it is well. RocketMQ's servers refuse this. */
     public Vitals.Report vitals(String serverAddress) {
-        return calls.ask("the vitals", serverAddress, RequestCode.GET_VITALS)
+        return calls.ask("the request for the vitals", serverAddress, RequestCode.GET_VITALS)
                 .as(body -> WireJson.object(body).as(Vitals.Report.class));
     }
 
@@ -198,7 +201,10 @@ public final class Inspections {
 
     /** Which versions of the super users a server takes. Only a super user may ask. */
     public AdministratorVersions administrators(String serverAddress) {
-        return calls.ask("the super users", serverAddress, RequestCode.GET_ADMINISTRATORS)
+        return calls.ask(
+                        "the request for the super users",
+                        serverAddress,
+                        RequestCode.GET_ADMINISTRATORS)
                 .as(AdministratorVersions.class);
     }
 }

@@ -35,7 +35,7 @@ public final class LiteTopics {
     /** The same from one master. */
     public LiteTopicPage onBroker(String brokerAddress, ListLiteTopicsHeader asked) {
         return calls.ask(
-                        "the lite topics of '" + asked.topic() + "'",
+                        "the request for the lite topics of '" + asked.topic() + "'",
                         brokerAddress,
                         RequestCode.LIST_LITE_TOPICS,
                         asked)

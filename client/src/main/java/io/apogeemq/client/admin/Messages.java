@@ -13,9 +13,11 @@ import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.query.MessageEvent;
 import io.apogeemq.remoting.protocol.query.MessageState;
@@ -206,9 +208,7 @@ public final class Messages {
                         search.endMillis(),
                         false,
                         "K");
-        return messagesOn(broker.brokerName(), broker.address(), header, "key '" + key + "'")
-                .messages()
-                .stream()
+        return relatedOn(broker, header, "key '" + key + "'").messages().stream()
                 .filter(it -> it.message().keys().contains(key) || hasUniqueKey(it.message(), key))
                 .toList();
     }
@@ -247,10 +247,7 @@ public final class Messages {
                 new QueryMessageRequestHeader(
                         topic, uniqueKey, MAX_COPIES, 0, Long.MAX_VALUE, true, "");
         try {
-            return messagesOn(
-                            broker.brokerName(), broker.address(), header, "id '" + uniqueKey + "'")
-                    .messages()
-                    .stream()
+            return relatedOn(broker, header, "id '" + uniqueKey + "'").messages().stream()
                     .filter(it -> hasUniqueKey(it.message(), uniqueKey))
                     .sorted(Comparator.comparingLong(it -> it.message().physicalOffset()))
                     .toList();
@@ -299,7 +296,14 @@ public final class Messages {
     private Optional<KeyMatches> findOn(
             String brokerName, String address, QueryMessageRequestHeader header, String words) {
         return AdminCalls.ifSupported(
-                () -> messagesOn(brokerName, address, RequestCode.FIND_MESSAGES, header, words));
+                () ->
+                        messagesOn(
+                                brokerName,
+                                address,
+                                RequestCode.FIND_MESSAGES,
+                                header.topic(),
+                                header,
+                                words));
     }
 
     /**
@@ -424,7 +428,30 @@ public final class Messages {
 
     private KeyMatches messagesOn(
             String brokerName, String address, QueryMessageRequestHeader header, String words) {
-        return messagesOn(brokerName, address, RequestCode.QUERY_MESSAGE, header, words);
+        return messagesOn(
+                brokerName,
+                address,
+                RequestCode.QUERY_MESSAGE,
+                header.topic(),
+                header.asStored(),
+                words);
+    }
+
+    /** A tool chooses these topics itself, so the audit log must not blame its user for a refusal. */
+    private KeyMatches relatedOn(
+            BrokerNode broker, QueryMessageRequestHeader header, String words) {
+        CommandHeader sent =
+                out -> {
+                    header.asStored().write(out);
+                    OnlyVisible.HEADER.write(out);
+                };
+        return messagesOn(
+                broker.brokerName(),
+                broker.address(),
+                RequestCode.QUERY_MESSAGE,
+                header.topic(),
+                sent,
+                words);
     }
 
     private static String in(String topic) {
@@ -435,11 +462,12 @@ public final class Messages {
             String brokerName,
             String address,
             int code,
-            QueryMessageRequestHeader header,
+            String topic,
+            CommandHeader sent,
             String words) {
-        String what = "the search for the " + words + in(header.topic());
+        String what = "the search for the " + words + in(topic);
         try {
-            var sent = code == RequestCode.QUERY_MESSAGE ? header.asStored() : header;
+
             var answer = calls.ask(what, address, code, sent);
             return new KeyMatches(
                     RecordDecoder.decodeAll(answer.body()).stream()

@@ -37,7 +37,11 @@ public final class NameServerAdmin {
 
     /** The effective settings. */
     public SortedMap<String, String> config(String address) {
-        return ask("the settings", address, RequestCode.GET_NAMESRV_CONFIG, CommandHeader.EMPTY)
+        return ask(
+                        "the request for the settings",
+                        address,
+                        RequestCode.GET_NAMESRV_CONFIG,
+                        CommandHeader.EMPTY)
                 .as(PropertiesText::read);
     }
 
@@ -66,7 +70,11 @@ public final class NameServerAdmin {
 
     /** The certificate authorities that the NameServer's process trusts, as PEM. */
     public String authorities(String address) {
-        return ask("the authorities", address, RequestCode.GET_AUTHORITIES, CommandHeader.EMPTY)
+        return ask(
+                        "the request for the authorities",
+                        address,
+                        RequestCode.GET_AUTHORITIES,
+                        CommandHeader.EMPTY)
                 .as(it -> WireJson.object(it).requireString("authorities"));
     }
 
@@ -75,7 +83,12 @@ public final class NameServerAdmin {
         var header = new GetKvListByNamespaceRequestHeader(namespace);
         return AdminCalls.unless(
                         ResponseCode.QUERY_NOT_FOUND,
-                        () -> ask("the keys", address, RequestCode.GET_KVLIST_BY_NAMESPACE, header))
+                        () ->
+                                ask(
+                                        "the request for the keys",
+                                        address,
+                                        RequestCode.GET_KVLIST_BY_NAMESPACE,
+                                        header))
                 .map(it -> it.as(KvTable.class).table())
                 .orElse(Map.of());
     }

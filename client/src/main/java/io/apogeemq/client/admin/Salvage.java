@@ -53,20 +53,33 @@ public final class Salvage {
 
     /** The first records of a range. */
     public Page read(String member, LossRangeHeader range) {
-        return page(slowCalls.ask("the lost messages", member, RequestCode.READ_SALVAGE, range));
+        return page(
+                slowCalls.ask(
+                        "the request for the lost messages",
+                        member,
+                        RequestCode.READ_SALVAGE,
+                        range));
     }
 
     /** The keys of the next messages in a master's log. */
     public Page scan(String master, LogPositionHeader known) {
         return page(
                 slowCalls.ask(
-                        "the ids of the messages", master, RequestCode.SCAN_MESSAGE_KEYS, known));
+                        "the request for the ids of the messages",
+                        master,
+                        RequestCode.SCAN_MESSAGE_KEYS,
+                        known));
     }
 
     /** Appends copies of the records that the master has not got since a position. */
     public Receipt append(String master, LogPositionHeader known, byte[] records) {
         Answer answer =
-                slowCalls.ask("the copies", master, RequestCode.APPEND_SALVAGED, known, records);
+                slowCalls.ask(
+                        "the request for the copies",
+                        master,
+                        RequestCode.APPEND_SALVAGED,
+                        known,
+                        records);
         List<SalvageOutcome> outcomes = new ArrayList<>();
         for (byte ordinal : answer.body()) {
             outcomes.add(SalvageOutcome.values()[ordinal]);

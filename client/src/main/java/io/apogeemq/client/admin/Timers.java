@@ -35,7 +35,7 @@ public final class Timers {
     /** The same for a request that may include the messages with a delay level. */
     public WaitingTimerList waiting(String brokerAddress, ListTimersRequestHeader asked) {
         return calls.ask(
-                        "the timers of broker '" + brokerAddress + "'",
+                        "the request for the timers of broker '" + brokerAddress + "'",
                         brokerAddress,
                         RequestCode.LIST_TIMERS,
                         asked)

@@ -255,7 +255,7 @@ public final class Topics {
     private SortedSet<String> groupsOn(String brokerAddress, String topic, CommandHeader header) {
         Answer answer =
                 calls.ask(
-                        "the groups of topic '" + topic + "'",
+                        "the request for the groups of topic '" + topic + "'",
                         brokerAddress,
                         RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
                         header);

@@ -34,7 +34,7 @@ public final class Transactions {
      */
     public OpenTransactionList open(String brokerAddress, long queueOffset, int most) {
         return calls.ask(
-                        "the open transactions of broker '" + brokerAddress + "'",
+                        "the request for the open transactions of broker '" + brokerAddress + "'",
                         brokerAddress,
                         RequestCode.LIST_TRANSACTIONS,
                         new ListTransactionsRequestHeader(queueOffset, most))

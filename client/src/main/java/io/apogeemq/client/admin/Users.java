@@ -55,7 +55,8 @@ public final class Users {
     /** @param filter a part of the name; empty: all */
     public List<UserInfo> list(String brokerAddress, String filter) {
         var header = new ListUsersRequestHeader(filter);
-        Answer answer = calls.ask("the users", brokerAddress, AUTH_LIST_USER, header);
+        Answer answer =
+                calls.ask("the request for the users", brokerAddress, AUTH_LIST_USER, header);
         return objects(answer, it -> it.as(UserInfo.class).withoutPassword());
     }
 
@@ -135,7 +136,12 @@ public final class Users {
 
     /** Who has signed with the previous password at this broker, which may be a slave. Only ApogeeMQ's brokers know this. */
     public OldPasswordClients oldPasswordClients(String brokerAddress, String name) {
-        return askAbout("the clients", brokerAddress, GET_OLD_PASSWORD_CLIENTS, name, NO_BODY)
+        return askAbout(
+                        "the request for the clients",
+                        brokerAddress,
+                        GET_OLD_PASSWORD_CLIENTS,
+                        name,
+                        NO_BODY)
                 .as(OldPasswordClients.class);
     }
 
@@ -183,7 +189,7 @@ public final class Users {
     public List<AclInfo> acls(String brokerAddress, String subjectFilter, String resourceFilter) {
         var header = new ListAclsRequestHeader(subjectFilter, resourceFilter);
         return objects(
-                calls.ask("the ACLs", brokerAddress, AUTH_LIST_ACL, header),
+                calls.ask("the request for the ACLs", brokerAddress, AUTH_LIST_ACL, header),
                 in -> in.as(AclInfo.class));
     }
 
@@ -234,7 +240,11 @@ public final class Users {
         var header =
                 new ExplainAccessRequestHeader(
                         name, action.toString(), resource.toString(), sourceIp);
-        return calls.ask("the rights of user '" + name + "'", brokerAddress, EXPLAIN_ACCESS, header)
+        return calls.ask(
+                        "the request for the rights of user '" + name + "'",
+                        brokerAddress,
+                        EXPLAIN_ACCESS,
+                        header)
                 .as(AccessExplanation.class);
     }
 

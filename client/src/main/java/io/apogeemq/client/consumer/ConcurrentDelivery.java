@@ -157,7 +157,7 @@ final class ConcurrentDelivery implements Delivery {
                     && ++call.checks > CHECKS_PER_TIMEOUT
                     && worker.call.compareAndSet(call, null)) {
                 listener.reportLate(call.messages, retries.consumeTimeout());
-                onFailure(worker.queue, call.messages, ConsumeResult.RETRY_LATER, call.failures);
+                onFailure(worker.queue, call.messages, ConsumeResult.TOO_LATE, call.failures);
             }
         }
     }

@@ -25,19 +25,31 @@ public final class ConsumeResult {
      */
     public static final ConsumeResult DEAD_LETTER = new ConsumeResult("DEAD_LETTER", -1, 0);
 
+    static final ConsumeResult TOO_LATE = RETRY_LATER.because("the listener took too long");
+
     private static final Duration MAX_DELAY = Duration.ofDays(7); // the longest lease of a broker
+    private static final String ASKED = "the listener asked for a retry";
+    private static final int MAX_REASON_CHARS = 200;
     private static final int MAX_LEVEL = 1000; // brokers lower it to their last one
 
     private final String name;
     private final int delayLevel;
     private final int consumed;
     private final Optional<Duration> delay;
+    private final String reason;
 
     private ConsumeResult(String name, int delayLevel, int consumed) {
-        this(name, delayLevel, consumed, Optional.empty());
+        this(
+                name,
+                delayLevel,
+                consumed,
+                Optional.empty(),
+                delayLevel < 0 ? "the listener returned DEAD_LETTER" : ASKED);
     }
 
-    private ConsumeResult(String name, int delayLevel, int consumed, Optional<Duration> delay) {
+    private ConsumeResult(
+            String name, int delayLevel, int consumed, Optional<Duration> delay, String reason) {
+        this.reason = reason;
         this.delay = delay;
         this.name = name;
         this.delayLevel = delayLevel;
@@ -78,12 +90,28 @@ public final class ConsumeResult {
     public static ConsumeResult retryAfter(Duration delay) {
         Duration wait = Durations.min(Durations.bounded(delay), MAX_DELAY);
         return new ConsumeResult(
-                "RETRY_AFTER_" + wait, RetrySettings.levelOfAtLeast(wait), 0, Optional.of(wait));
+                "RETRY_AFTER_" + wait,
+                RetrySettings.levelOfAtLeast(wait),
+                0,
+                Optional.of(wait),
+                ASKED);
     }
 
     /** How many messages of a batch of this size are consumed: the first ones. */
     public int consumedOf(int batchSize) {
         return Math.min(consumed, batchSize);
+    }
+
+    /** The same result, with the text that its dead letter is to carry. */
+    ConsumeResult because(String why) {
+        String shown =
+                why.length() > MAX_REASON_CHARS ? why.substring(0, MAX_REASON_CHARS) + "..." : why;
+        return new ConsumeResult(
+                name, delayLevel, consumed, delay, shown.replaceAll("\\p{Cc}", " "));
+    }
+
+    String reason() {
+        return reason;
     }
 
     /** 0 unless the listener has chosen a level; negative for a dead letter. */

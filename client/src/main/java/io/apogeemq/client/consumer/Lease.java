@@ -174,7 +174,7 @@ final class Lease {
     }
 
     /** Has the message copied to the group's dead letters, and then acknowledges it. */
-    CompletableFuture<Void> makeDeadLetter() {
+    CompletableFuture<Void> makeDeadLetter(String reason) {
         var header =
                 new ConsumerSendMsgBackRequestHeader(
                         message.physicalOffset(),
@@ -184,7 +184,10 @@ final class Lease {
                         queue.topic(),
                         false,
                         RetrySettings.NO_LIMIT);
-        return ask("return of a failed message", RequestCode.CONSUMER_SEND_MSG_BACK, header)
+        return ask(
+                        "return of a failed message",
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        header.because(reason))
                 .thenCompose(copied -> ack());
     }
 

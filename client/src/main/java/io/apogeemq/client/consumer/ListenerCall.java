@@ -52,7 +52,15 @@ final class ListenerCall {
                 Thread.currentThread().interrupt();
             }
             report(messages, failuresBefore, failure);
-            return ConsumeResult.RETRY_LATER;
+            return ConsumeResult.RETRY_LATER.because(textOf(failure));
+        }
+    }
+
+    private static String textOf(Throwable failure) {
+        try {
+            return String.valueOf(failure.toString());
+        } catch (RuntimeException e) { // that is the application's code too
+            return failure.getClass().getName();
         }
     }
 

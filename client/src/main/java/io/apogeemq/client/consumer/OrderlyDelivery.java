@@ -134,7 +134,11 @@ final class OrderlyDelivery implements Delivery {
             queue.messages().finish(batch);
             goOnBehindFailure(queue);
         } else {
-            makeDeadLetters(sendBack.get(), queue, batch);
+            makeDeadLetters(
+                    sendBack.get(),
+                    queue,
+                    batch,
+                    ConsumeResult.DEAD_LETTER.because(result.reason()));
         }
     }
 
@@ -146,10 +150,11 @@ final class OrderlyDelivery implements Delivery {
     }
 
     /** Keeps the turn until brokers have answered. */
-    private void makeDeadLetters(SendBack brokers, HeldQueue queue, List<MessageExt> batch) {
+    private void makeDeadLetters(
+            SendBack brokers, HeldQueue queue, List<MessageExt> batch, ConsumeResult last) {
         List<CompletableFuture<Boolean>> sent = new ArrayList<>();
         for (MessageExt message : batch) {
-            sent.add(brokers.send(queue, message, ConsumeResult.DEAD_LETTER));
+            sent.add(brokers.send(queue, message, last));
         }
         CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .thenRun(

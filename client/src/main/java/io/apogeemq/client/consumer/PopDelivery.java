@@ -219,9 +219,14 @@ final class PopDelivery {
 
     private CompletableFuture<Void> retry(Lease lease, ConsumeResult result, int earlier) {
         Duration delay = config.retries().popDelay(result, earlier);
-        return config.retries().isLast(result, earlier)
-                ? lease.makeDeadLetter().exceptionallyCompose(failure -> lease.extend(delay))
-                : lease.extend(delay);
+        return policy.isLast(result, lease.queue(), earlier)
+                .thenCompose(
+                        isLast ->
+                                isLast
+                                        ? lease.makeDeadLetter(result.reason())
+                                                .exceptionallyCompose(
+                                                        failure -> lease.extend(delay))
+                                        : lease.extend(delay));
     }
 
     /** Messages that one thread at a time passes to the listener, in order. */
@@ -319,7 +324,7 @@ final class PopDelivery {
                             .handle(
                                     (isLast, unknown) -> {
                                         if (unknown == null && isLast) {
-                                            makeDeadLetters(batch);
+                                            makeDeadLetters(batch, result.reason());
                                         } else {
                                             repeat(
                                                     batch.size(),
@@ -340,7 +345,7 @@ final class PopDelivery {
         }
 
         /** One after the other; if no broker takes one, the queue waits. */
-        private void makeDeadLetters(List<Lease> batch) {
+        private void makeDeadLetters(List<Lease> batch, String reason) {
             if (batch.isEmpty()) {
                 failures = 0;
                 failed = 0;
@@ -349,14 +354,14 @@ final class PopDelivery {
             }
             track(
                     batch.get(0)
-                            .makeDeadLetter()
+                            .makeDeadLetter(reason)
                             .whenComplete(
                                     (done, failure) -> {
                                         if (failure != null) {
                                             repeat(batch.size(), config.retries().suspendTime());
                                         } else {
                                             remove(1);
-                                            makeDeadLetters(batch.subList(1, batch.size()));
+                                            makeDeadLetters(batch.subList(1, batch.size()), reason);
                                         }
                                     }));
         }
@@ -383,7 +388,7 @@ final class PopDelivery {
             List<Lease> late = removeIfLate(timeout);
             if (!late.isEmpty()) {
                 listener.reportLate(late.stream().map(Lease::message).toList(), timeout);
-                late.forEach(lease -> retry(lease, ConsumeResult.RETRY_LATER));
+                late.forEach(lease -> retry(lease, ConsumeResult.TOO_LATE));
             }
             renew();
         }

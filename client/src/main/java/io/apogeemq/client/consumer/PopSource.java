@@ -207,23 +207,26 @@ class PopSource {
     RemotingCommand popRequest(int maxMessages, String attempt) {
         PopStyle style = shared.style();
         return RemotingCommand.request(
-                RequestCode.POP_MESSAGE,
-                new PopMessageRequestHeader(
-                        shared.holder().group(),
-                        place.topic(),
-                        PopMessageRequestHeader.ANY_QUEUE,
-                        maxMessages,
-                        style.invisibleTime().toMillis(),
-                        0,
-                        0, // no time of birth: Apache's broker would compare it with its own clock
-                        style.consumeFrom() == ConsumeFrom.CONSUME_FROM_FIRST_OFFSET
-                                ? PopMessageRequestHeader.FROM_FIRST
-                                : PopMessageRequestHeader.FROM_LAST,
-                        filter.type(),
-                        filter.toString(),
-                        style.isOrderly(),
-                        attempt,
-                        false));
+                        RequestCode.POP_MESSAGE,
+                        new PopMessageRequestHeader(
+                                shared.holder().group(),
+                                place.topic(),
+                                PopMessageRequestHeader.ANY_QUEUE,
+                                maxMessages,
+                                style.invisibleTime().toMillis(),
+                                0,
+                                0, // no time of birth: Apache's broker would compare it with its
+                                // own clock
+                                style.consumeFrom() == ConsumeFrom.CONSUME_FROM_FIRST_OFFSET
+                                        ? PopMessageRequestHeader.FROM_FIRST
+                                        : PopMessageRequestHeader.FROM_LAST,
+                                filter.type(),
+                                filter.toString(),
+                                style.isOrderly(),
+                                attempt,
+                                false))
+                .withMoreFields(
+                        out -> out.put(PopMessageRequestHeader.MAX_RETRIES, style.maxRetries()));
     }
 
     private List<Lease> leases(RemotingCommand response, long endNanos) {

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
  * @param invisibleTime how long the broker keeps a popped message from the other members
  * @param isOrderly whether a queue gives nothing more until its messages are acknowledged
  */
-record PopStyle(Duration invisibleTime, boolean isOrderly, ConsumeFrom consumeFrom) {
+record PopStyle(
+        Duration invisibleTime, boolean isOrderly, ConsumeFrom consumeFrom, int maxRetries) {
 
     /** Brokers refuse larger pops. */
     static final int MAX_MESSAGES = 32;

@@ -585,7 +585,8 @@ public final class PushConsumer extends GroupConsumer {
                     new FlowLimits(pullThresholdMessages, pullThresholdBytes, pullThresholdSpan),
                     new RetrySettings(maxRetries, retryLevel, suspendTime, consumeTimeout),
                     closeTimeout,
-                    invisibleTime.map(time -> new PopStyle(time, isInOrder, consumeFrom)));
+                    invisibleTime.map(
+                            time -> new PopStyle(time, isInOrder, consumeFrom, maxRetries)));
         }
 
         private Optional<LocalOffsets> localOffsets() {

@@ -38,6 +38,7 @@ final class RetryPolicyLookup {
     private final QueueCalls calls;
     private final Map<String, Lookup> byBroker = new ConcurrentHashMap<>();
     private volatile GroupRetryPolicy lastKnown = GroupRetryPolicy.DEFAULT;
+    private volatile int lastLimit = Integer.MAX_VALUE;
 
     RetryPolicyLookup(PushConsumerConfig config, ClientConnections connections) {
         this.config = config;
@@ -69,6 +70,24 @@ final class RetryPolicyLookup {
         return policyAt(queue).thenApply(policy -> delayed(result, policy.ownDelayMillis(earlier)));
     }
 
+    /**
+     * Whether a popped message has had its last attempt. The broker would give it up too when its lease ends, but without
+     * knowing why it has failed. A kept limit may be outdated, so only a new answer ends the retries.
+     */
+    CompletableFuture<Boolean> isLast(ConsumeResult result, MessageQueue queue, int earlier) {
+        if (config.retries().isLast(result, earlier)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return policyAt(queue)
+                .thenCompose(
+                        any ->
+                                earlier < lastLimit
+                                        ? CompletableFuture.completedFuture(false)
+                                        : settingsOf(config.group(), queue, calls)
+                                                .thenApply(it -> earlier >= it.retryMaxTimes()))
+                .exceptionally(unknown -> false);
+    }
+
     private boolean hasChosenDelay(ConsumeResult result) {
         if (result.delay().isPresent()) {
             return true;
@@ -85,7 +104,9 @@ final class RetryPolicyLookup {
         }
         // Without any wait, a listener that always fails would take a whole core.
         return ConsumeResult.retryAfter(
-                Duration.ofMillis(Math.max(RetrySettings.MIN_SUSPEND_MILLIS, millis.getAsLong())));
+                        Duration.ofMillis(
+                                Math.max(RetrySettings.MIN_SUSPEND_MILLIS, millis.getAsLong())))
+                .because(result.reason());
     }
 
     private CompletableFuture<GroupRetryPolicy> policyAt(MessageQueue queue) {
@@ -109,6 +130,7 @@ final class RetryPolicyLookup {
                 .thenApply(
                         group -> {
                             lastKnown = group.groupRetryPolicy();
+                            lastLimit = group.retryMaxTimes();
                             return group.groupRetryPolicy();
                         });
     }

@@ -81,10 +81,7 @@ final class SendBack {
             return CompletableFuture.completedFuture(false);
         }
         return CompletableFuture.completedFuture(message)
-                .thenCompose(
-                        failed ->
-                                copyAtBroker(
-                                        queue, failed, settings.levelFor(result), result.delay()))
+                .thenCompose(failed -> copyAtBroker(queue, failed, result))
                 .exceptionallyCompose(refusal -> sendCopy(queue, message, result))
                 .handle((done, failure) -> settle(queue, message, failure));
     }
@@ -131,7 +128,7 @@ final class SendBack {
     }
 
     private CompletableFuture<Void> copyAtBroker(
-            HeldQueue queue, MessageExt message, int delayLevel, Optional<Duration> delay) {
+            HeldQueue queue, MessageExt message, ConsumeResult result) {
         if (queue.hasForeignBatches()) { // it would return the whole batch, or read between records
             return CompletableFuture.failedFuture(
                     new InvalidMessageException("it is part of a packed batch"));
@@ -140,15 +137,17 @@ final class SendBack {
                 RemotingCommand.request(
                         RequestCode.CONSUMER_SEND_MSG_BACK,
                         new ConsumerSendMsgBackRequestHeader(
-                                message.physicalOffset(),
-                                group,
-                                delayLevel,
-                                message.msgId(),
-                                originalTopic(message),
-                                false,
-                                settings.maxRetries(),
-                                delay.map(Duration::toMillis)
-                                        .orElse(ConsumerSendMsgBackRequestHeader.BY_LEVEL)));
+                                        message.physicalOffset(),
+                                        group,
+                                        settings.levelFor(result),
+                                        message.msgId(),
+                                        originalTopic(message),
+                                        false,
+                                        settings.maxRetries(),
+                                        result.delay()
+                                                .map(Duration::toMillis)
+                                                .orElse(ConsumerSendMsgBackRequestHeader.BY_LEVEL))
+                                .because(result.reason()));
         return calls.ask(
                 queue.queue(),
                 "return of a failed message",

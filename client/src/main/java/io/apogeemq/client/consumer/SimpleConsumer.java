@@ -314,7 +314,7 @@ public final class SimpleConsumer extends GroupConsumer {
             return new SimpleConsumer(
                     this,
                     group,
-                    new PopStyle(invisibleTime, isOrderly, consumeFrom),
+                    new PopStyle(invisibleTime, isOrderly, consumeFrom, RetrySettings.NO_LIMIT),
                     new ReceivedMessages(maxBodyBytes),
                     connect(),
                     ownsConnections());

@@ -66,8 +66,8 @@ public final class PropertyKeys {
     /** Marks a dead letter that waited in vain for a member that subscribes to it; ApogeeMQ only. */
     public static final String DLQ_MEMBERS_DIFFER = "DLQ_MEMBERS_DIFFER";
 
-    /** Why a gateway could not deliver the message of a dead letter; ApogeeMQ only. */
-    public static final String DLQ_UNDELIVERABLE = "DLQ_UNDELIVERABLE";
+    /** Why our consumer or a gateway has given up the message of a dead letter; ApogeeMQ only. */
+    public static final String DLQ_REASON = "DLQ_REASON";
 
     /** Dead-letter topic that an administrator sent the message from; ApogeeMQ only. */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
@@ -201,7 +201,7 @@ public final class PropertyKeys {
             row(DLQ_ORIGIN_TOPIC, BATCHED, NOT_REDRIVEN);
             row(DLQ_ORIGIN_MESSAGE_ID, BATCHED, NOT_REDRIVEN);
             row(DLQ_MEMBERS_DIFFER, BATCHED, NOT_REDRIVEN);
-            row(DLQ_UNDELIVERABLE, BATCHED, NOT_REDRIVEN);
+            row(DLQ_REASON, BATCHED, NOT_REDRIVEN);
             row(REDRIVEN_FROM, BATCHED);
             row(REDRIVEN_MESSAGE_ID, BATCHED);
             row(SALVAGED_FROM, STRIPPED, BATCHED);

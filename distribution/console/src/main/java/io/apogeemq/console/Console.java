@@ -10,6 +10,7 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.broker.BrokerPages;
 import io.apogeemq.console.broker.ServersPage;
+import io.apogeemq.console.broker.SetEdits;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Policy;
@@ -212,6 +213,7 @@ public final class Console implements AutoCloseable {
         new TopicChanges(all, admin, roster, topics);
         new TopicPages(all, admin, roster, topics, groups, retentions);
         new BrokerPages(all, admin, brokers);
+        new SetEdits(all, admin, roster);
         new ServersPage(all, roster.survey());
         new UserPages(all, admin, roster);
         new UserChanges(all, admin, roster);

@@ -133,6 +133,7 @@ class ChangeWalkTest {
             lines(
                     """
             /groups/{group}/skip offset=0
+            /brokers/{broker}/settings key=a
             /timers/recall recallHandle=a
             /transactions/resume offsetMsgId=a
             /copy-jobs/stop name=a

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Policy;
 import io.apogeemq.console.frame.Room;
@@ -17,6 +18,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.http.HttpLimits;
 import io.apogeemq.http.HttpServer;
 import io.apogeemq.http.Routes.Route;
+import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
@@ -235,6 +237,7 @@ class MessagingRoutesTest {
                     new Site(
                             cluster.nameServers(),
                             new Room(loops.budget()),
+                            new AuditLog("", false, Clock.SYSTEM, null),
                             request -> new Visitor("", policy, false, () -> true));
             site.texts("topic");
             MessagingPages.declare(

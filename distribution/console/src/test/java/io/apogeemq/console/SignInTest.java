@@ -463,6 +463,7 @@ class SignInTest {
                     case "/groups/{group}/reset" -> "plan=broker-a:0:0&topic=" + TOPIC;
                     case "/topics/{topic}/settings" -> "writable=false";
                     case "/groups" -> "group=planted";
+                    case "/brokers/{broker}/settings" -> "key=deleteWhen&value=05";
                     case "/groups/{group}/settings" -> "retryMaxTimes=1";
                     case "/groups/{group}/delete" -> "confirm=" + GROUP;
                     case "/groups/{group}/skip" -> "offset=0&" + queue;

@@ -247,6 +247,17 @@ class UserJourneysTest {
     }
 
     @Test
+    void anOverviewThatIsOutOfDateShowsNoVerdict() {
+        try (Console own = cluster.startConsole(ConsoleConfig.onLoopback(0))) {
+            browser.open(own.url() + "/");
+            browser.awaitText("#diagnosis-age", "Checked");
+        }
+
+        browser.awaitText("#stale", "does not answer");
+        assertFalse(browser.driver().findElement(By.id("verdict")).isDisplayed());
+    }
+
+    @Test
     void saysWhenTheConsoleIsGoneAndGoesOnWhenItIsBack() {
         var config = ConsoleConfig.onLoopback(TestPorts.next());
         try (Console first = cluster.startConsole(config)) {

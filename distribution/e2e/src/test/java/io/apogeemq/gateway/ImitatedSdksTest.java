@@ -350,7 +350,7 @@ class ImitatedSdksTest {
         String why =
                 cluster.awaitStored("%DLQ%" + name, 1)
                         .get(0)
-                        .property(PropertyKeys.DLQ_UNDELIVERABLE)
+                        .property(PropertyKeys.DLQ_REASON)
                         .orElse("");
         assertTrue(why.contains("ZSTD"), why);
     }

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,26 +43,16 @@ public final class AuditLog {
 
     private static final int MAX_QUEUED = 4096;
     private static final int MAX_CHARS = 255; // of one text from a client
-    private static final int MAX_VALUES = 32; // of one detail
+    private static final int MAX_VALUES = 1000; // of one detail
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
     /** The header fields that say what is changed. Others may hold a secret. */
     private static final List<String> NAMING_FIELDS =
             List.of(
-                    "action",
-                    "brokerId",
-                    "brokerName",
-                    "clusterName",
-                    "id",
-                    "key",
-                    "name",
-                    "namespace",
-                    "perm",
-                    "readQueueNums",
-                    "readable",
-                    "timestamp",
-                    "topic",
-                    "writeQueueNums");
+                    """
+                    action brokerId brokerName clusterName id key name namespace offset perm queueId
+                    readQueueNums readable timestamp topic value writeQueueNums"""
+                            .split("\\s"));
 
     private final String server;
     private final Clock clock;
@@ -94,6 +85,8 @@ public final class AuditLog {
         private final int code;
         private final Map<String, Set<String>> details = new TreeMap<>(); // guarded by this
 
+        private volatile boolean isDryRun;
+
         private Change(Sender sender, int code) {
             this.sender = sender;
             this.code = code;
@@ -106,11 +99,27 @@ public final class AuditLog {
             }
         }
 
+        /** Notes each member that differs, and each attribute by its own name. */
+        void noteValues(String subject, JsonBody before, JsonBody after) {
+            Map<String, String> old = membersOf(before);
+            Map<String, String> now = membersOf(after);
+            old.keySet().forEach(name -> now.putIfAbsent(name, ""));
+            now.entrySet().removeAll(old.entrySet());
+            now.forEach((name, value) -> note("values", subject + ": " + name + "=" + value));
+        }
+
+        void markAsDryRun() {
+            isDryRun = true;
+        }
+
         synchronized void end(int responseCode, String remark) {
             if (responseCode == ResponseCode.NO_PERMISSION) {
                 if (!Reason.NOT_AUTHORIZED.begins(remark)) { // by the handler: no line yet
                     refused(true, sender.name(), sender.address(), code, cut(remark));
                 }
+                return;
+            }
+            if (isDryRun) {
                 return;
             }
             // Any user can make changes fail, as often as it likes.
@@ -129,6 +138,34 @@ public final class AuditLog {
                     out ->
                             out.member("result", ResponseCode.nameOf(responseCode))
                                     .texts("details", texts));
+        }
+    }
+
+    private static Map<String, String> membersOf(JsonBody settings) {
+        Map<String, String> members = new TreeMap<>();
+        WireJson.object(WireJson.text(settings))
+                .entries()
+                .forEach(it -> flatten(it.key().asString(), it.value(), members));
+        return members;
+    }
+
+    private static void flatten(String name, JsonValue value, Map<String, String> into) {
+        if (value.isObject()) {
+            value.asObject()
+                    .entries()
+                    .forEach(it -> flatten(name + "." + it.key().asString(), it.value(), into));
+        } else if (value.isStructure()) {
+            value.asArray().toList(it -> it).forEach(it -> flatten(name, it, into));
+        } else if (!value.isAbsent()) {
+            into.merge(name, value.asString(), (some, more) -> some + " " + more);
+        }
+    }
+
+    /** Logs a change that a visitor has made through the console, whose brokers see only the console's address. */
+    public void noteChange(String user, IpAddress from, String request, int status) {
+        if (status == 200 || takeLine(recent.isNew(key(user, from, request.hashCode(), status)))) {
+            String result = status == 200 ? "SUCCESS" : "HTTP " + status;
+            write("change", user, from, cut(request), out -> out.member("result", result));
         }
     }
 

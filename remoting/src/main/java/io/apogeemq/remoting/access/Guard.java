@@ -265,7 +265,7 @@ public final class Guard implements AutoCloseable {
         } else {
             sender = isForwarded ? forwarded(request, peer) : direct(request, permission, peer);
         }
-        if (sender.hasOldPassword()) {
+        if (sender.hasOldPassword() && code != RequestCode.WHO_AM_I) { // an idle console asks that
             oldPasswords.note(sender, request);
         }
         if (permission.isRestricted() && isForwarded) {
@@ -499,7 +499,8 @@ public final class Guard implements AutoCloseable {
                 isVerified ? sender.name() : "",
                 isVerified && isSuper,
                 config.isEnabled() && now.whiteAddresses().contains(IpAddress.of(peer)),
-                isVerified && !rights.sight().isWhole());
+                isVerified && !rights.sight().isWhole(),
+                sender.hasOldPassword());
     }
 
     private AccessMode mode() {

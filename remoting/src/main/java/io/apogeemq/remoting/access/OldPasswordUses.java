@@ -5,6 +5,7 @@ import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.user.OldPasswordClients;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,7 +100,9 @@ final class OldPasswordUses {
     }
 
     private static String groupIn(RemotingCommand request) {
-        for (String field : GROUP_FIELDS) {
+        // Producers of gRPC have no group, so the gateway puts their topic in its place.
+        boolean isOfGateway = Forwarded.isOfGateway(request.fields());
+        for (String field : isOfGateway ? GROUP_FIELDS.subList(0, 1) : GROUP_FIELDS) {
             String group = request.fields().stringOr(field, "");
             if (!group.isEmpty()) {
                 return group.substring(0, Math.min(group.length(), MAX_GROUP_CHARS));

@@ -9,10 +9,12 @@ import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -112,6 +114,20 @@ public final class Rights {
     public void note(String name, String value) {
         if (change != null) {
             change.note(name, value);
+        }
+    }
+
+    /** Adds the settings that the change gives to a topic or a group, as far as they are new. */
+    public void noteValues(String subject, Optional<JsonBody> before, JsonBody after) {
+        if (change != null) {
+            change.noteValues(subject, before.orElse(out -> out.beginObject().endObject()), after);
+        }
+    }
+
+    /** A dry run needs the rights of its change, but has no line in the audit log. */
+    public void noteDryRun(boolean isDryRun) {
+        if (change != null && isDryRun) {
+            change.markAsDryRun();
         }
     }
 
@@ -297,6 +313,18 @@ public final class Rights {
         if (!isSuperUser()) {
             deny("to be a super user");
         }
+    }
+
+    /** For a request about one user, which that user may sign too. */
+    public void requireSuperUserOr(String user) {
+        if (sender.secret() == null || !isOrOversees(user)) {
+            requireSuperUser();
+        }
+    }
+
+    /** Whether the signature is that of the password which a rotation replaces. */
+    public boolean hasOldPassword() {
+        return sender.hasOldPassword();
     }
 
     void requireServer() {

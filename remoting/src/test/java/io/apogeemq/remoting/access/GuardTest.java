@@ -271,12 +271,14 @@ class GuardTest {
 
         server.know("127.0.0.*");
         assertPasses(server.call(NONE, DELETE_TOPIC_IN_BROKER, "wages"));
-        assertEquals(new Identity(AccessMode.ENFORCING, "", false, true, false), whoIs(unsure));
+        assertEquals(
+                new Identity(AccessMode.ENFORCING, "", false, true, false, false), whoIs(unsure));
 
         server.know("", alice(true, "127.0.0.1", "of-alice"));
         assertPasses(server.call(unsure, SEND_MESSAGE, "orders"));
         assertForbidden("wages", server.call(unsure, SEND_MESSAGE, "wages"));
-        assertEquals(new Identity(AccessMode.ENFORCING, "", false, false, false), whoIs(unsure));
+        assertEquals(
+                new Identity(AccessMode.ENFORCING, "", false, false, false, false), whoIs(unsure));
     }
 
     @Test
@@ -415,13 +417,17 @@ class GuardTest {
     void tellsWhoAsksAndWhatIsOpen() {
         start(ON, INNER, FAR_ADMINS);
 
-        assertEquals(new Identity(AccessMode.ENFORCING, "", false, false, false), whoIs(NONE));
-        assertEquals(new Identity(AccessMode.ENFORCING, "alice", false, false, true), whoIs(ALICE));
-        assertEquals(new Identity(AccessMode.ENFORCING, "root", true, false, false), whoIs(ROOT));
+        assertEquals(
+                new Identity(AccessMode.ENFORCING, "", false, false, false, false), whoIs(NONE));
+        assertEquals(
+                new Identity(AccessMode.ENFORCING, "alice", false, false, true, false),
+                whoIs(ALICE));
+        assertEquals(
+                new Identity(AccessMode.ENFORCING, "root", true, false, false, false), whoIs(ROOT));
         assertStranger("wrong", server.call(new Credentials("root", "guess"), WHO_AM_I, ""));
         server.isLogOnly = true;
         assertEquals(
-                new Identity(AccessMode.LOG_ONLY, "", false, false, false),
+                new Identity(AccessMode.LOG_ONLY, "", false, false, false, false),
                 whoIs(new Credentials("root", "guess")));
         byte[] body = server.call(ROOT, GET_ACCESS_STATE, "").body();
         AccessState state = WireJson.read(body, AccessState.class);

@@ -153,12 +153,7 @@ record Leases(Call call, String group, String topic) {
                         topic,
                         false,
                         -1);
-        CommandHeader header =
-                out -> {
-                    plain.write(out);
-                    out.putUnlessEmpty(
-                            ConsumerSendMsgBackRequestHeader.UNDELIVERABLE, whyUndeliverable);
-                };
+        CommandHeader header = plain.because(whyUndeliverable);
         // The change refuses a receipt that holds no message, which a copy would not.
         return change(handle, Duration.ofMinutes(1).toMillis(), false)
                 .thenCompose(

@@ -153,6 +153,9 @@ public final class RedriveProcessor {
             return;
         }
         RedriveOrder order = order(request);
+        rights.noteDryRun(order.dryRun());
+        rights.note("filter", WireJson.text(order.filter()));
+        rights.note("target", order.target());
         rights.requireGroup(order.group(), List.of(UPDATE));
         if (order.fetches()) {
             rights.requireCluster(List.of(UPDATE)); // as for any job that reads another broker

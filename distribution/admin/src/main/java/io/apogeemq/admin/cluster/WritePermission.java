@@ -8,12 +8,12 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.GoneSets;
+import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.NameServerAdmin;
 import io.apogeemq.common.error.MqException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Takes a broker name out of the routes of producers, and puts it back. Only the NameServers change:
@@ -55,18 +55,21 @@ public final class WritePermission {
     private static void run(Invocation call, String verb, Change change) {
         String broker = call.arguments().require("brokerName");
         Targets servers = Targets.ofNameServers(call);
-        boolean isDown = isDown(call, broker);
+        boolean isRegistered = isRegistered(call, servers.addresses(), broker);
+        boolean isDown = !isRegistered && isDown(call, broker);
+        // NameServers accept any name, so a mistyped one would be a success in their audit logs.
+        if (!isRegistered && !isDown && !wasLost(call, servers.addresses(), broker)) {
+            throw new CommandFailed(
+                    "no broker is registered with the name '"
+                            + broker
+                            + "'; 'mqadmin clusterList' lists the names");
+        }
         Map<String, Integer> topics = new LinkedHashMap<>();
         servers.each(
                 address ->
                         topics.put(
                                 address,
                                 change.apply(call.admin().nameServers(), address, broker)));
-        if (Set.copyOf(topics.values()).equals(Set.of(0))
-                && !isDown
-                && !wasLost(call, List.copyOf(topics.keySet()), broker)) {
-            requireRegistered(call, broker);
-        }
         topics.forEach(
                 (address, count) ->
                         call.line(
@@ -96,29 +99,19 @@ public final class WritePermission {
                 .anyMatch(it -> it.brokerName().equals(broker));
     }
 
-    /** NameServers accept any name, so a mistyped one would look like a success. */
-    private static void requireRegistered(Invocation call, String broker) {
-        if (!isRegistered(call, broker)) {
-            throw new CommandFailed(
-                    "no broker is registered with the name '"
-                            + broker
-                            + "'; 'mqadmin clusterList' lists the names");
-        }
-    }
-
     /** Only a controller may know such a set. A set that runs is closed without further questions. */
     private static boolean isDown(Invocation call, String broker) {
         try {
-            return !isRegistered(call, broker)
-                    && Census.take(call.admin(), call.fanout()).missing().stream()
-                            .anyMatch(it -> it.isGone() && it.name().equals(broker));
+            return Census.take(call.admin(), call.fanout()).missing().stream()
+                    .anyMatch(it -> it.isGone() && it.name().equals(broker));
         } catch (MqException e) {
             return false;
         }
     }
 
-    private static boolean isRegistered(Invocation call, String broker) {
-        return call.admin().cluster().brokers().stream()
-                .anyMatch(it -> it.brokerName().equals(broker));
+    /** One NameServer may know a broker that another has lost. */
+    private static boolean isRegistered(Invocation call, List<String> nameServers, String broker) {
+        return Registry.ask(call.fanout(), Asked.inspections(call.admin()), nameServers)
+                .lists(broker);
     }
 }

@@ -238,7 +238,11 @@ public final class ListDeadLetters {
                 .column("#Attempts", 9, it -> it.message().reconsumeTimes())
                 .column("#Broker Name", 12, LocatedMessage::brokerName)
                 .column("#Keys", 20, it -> it.message().property(PropertyKeys.KEYS).orElse(""))
-                .column("#State", 6, it -> stateOf.apply(it).map(LetterState::word).orElse(UNKNOWN))
+                .column("#State", 9, it -> stateOf.apply(it).map(LetterState::word).orElse(UNKNOWN))
+                .column(
+                        "#Reason",
+                        7,
+                        it -> it.message().property(PropertyKeys.DLQ_REASON).orElse(UNKNOWN))
                 .print(out);
     }
 

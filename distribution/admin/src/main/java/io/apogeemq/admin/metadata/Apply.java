@@ -255,7 +255,9 @@ public final class Apply {
         int staying = plan.notes().size() + kept.size();
         String result = isDryRun ? "dry run, nothing was changed" : "applied";
         call.line(
-                (made.isEmpty() ? "nothing to change" : result + "; changes: " + made.size())
+                (made.isEmpty()
+                                ? "nothing to change"
+                                : result + "; changes: " + ChangeTable.count(made))
                         + (staying == 0 ? "" : "; differences that stay: " + staying));
         if (!plan.isComplete()) {
             throw new CommandFailed(

@@ -16,6 +16,11 @@ final class ChangeTable {
 
     private ChangeTable() {}
 
+    /** The rows of the table: a change counts once, however many brokers and rules it has. */
+    static int count(Collection<Change> changes) {
+        return grouped(changes, it -> List.of(kindOf(it), it.name())).size();
+    }
+
     /** @param brokers those that the command has asked */
     static void print(PrintStream out, Collection<Change> changes, List<String> brokers) {
         if (changes.isEmpty()) {

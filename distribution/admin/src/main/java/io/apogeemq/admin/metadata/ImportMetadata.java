@@ -85,7 +85,8 @@ public final class ImportMetadata {
                 changes.isEmpty()
                         ? "nothing to change"
                         : isDryRun
-                                ? "dry run, nothing was changed; changes: " + changes.size()
-                                : "import success; changes: " + changes.size());
+                                ? "dry run, nothing was changed; changes: "
+                                        + ChangeTable.count(changes)
+                                : "import success; changes: " + ChangeTable.count(changes));
     }
 }

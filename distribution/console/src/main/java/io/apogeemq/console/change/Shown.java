@@ -1,6 +1,7 @@
 package io.apogeemq.console.change;
 
 import io.apogeemq.common.topic.Quota;
+import io.apogeemq.common.topic.TopicAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,12 +18,13 @@ public record Shown<T>(List<T> brokers) {
                 : Optional.of(values.isEmpty() ? "" : values.get(0).toString());
     }
 
-    /** The attributes that all have, without the quota, as lines of {@code name=value}. */
+    /** The attributes that all have, without those that have fields, as lines of {@code name=value}. */
     public static String lines(List<Map<String, String>> attributes) {
         return attributes.stream()
                 .limit(1)
                 .flatMap(first -> first.entrySet().stream())
                 .filter(it -> !Quota.ATTRIBUTES.contains(it.getKey()))
+                .filter(it -> !it.getKey().equals(TopicAttributes.RETENTION.name()))
                 .filter(it -> attributes.stream().allMatch(all -> all.entrySet().contains(it)))
                 .map(it -> it.getKey() + "=" + it.getValue())
                 .sorted()

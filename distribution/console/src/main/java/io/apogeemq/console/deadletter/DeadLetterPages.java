@@ -3,6 +3,7 @@ package io.apogeemq.console.deadletter;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.PageOnly;
@@ -45,8 +46,8 @@ public final class DeadLetterPages {
             MessageRow message,
             String originTopic,
             @Doc("Start of the latest known redrive that sent it") OptionalLong redrivenMillis,
-            @Doc("Absent if its broker keeps no states") Optional<LetterState> state) {
-
+            @Doc("Absent if its broker keeps no states") Optional<LetterState> state,
+            @Doc("Why our consumer or a gateway has given it up") Optional<String> reason) {
         public boolean isOpen() {
             return state.orElse(LetterState.OPEN) == LetterState.OPEN;
         }
@@ -75,6 +76,9 @@ public final class DeadLetterPages {
             @PageOnly DeadLetterFilter filter,
             @PageOnly Optional<RedrivePages.Redrives> redrives) {}
 
+    /** How many dead letters of the group are open now. */
+    public record Open(long count, List<String> problems) {}
+
     private final AdminClient admin;
     private final Letters letters;
     private final RedrivePages redrivePages;
@@ -92,10 +96,19 @@ public final class DeadLetterPages {
         this.redrivePages = new RedrivePages(site, admin, letters);
         new DismissPages(site, admin, letters);
         new Exports(site, admin, roster);
+        site.view("/dlq/{group}/open", Selection.class, Open.class, this::open)
+                .page("deadletter/open.jte");
         site.view("/dlq/{group}", Query.class, Listing.class, this::list)
                 .readingMessages()
                 .page("deadletter/letters.jte")
                 .api("Search the dead letters of a group, the latest first");
+    }
+
+    private Open open(Call call, Selection selection) {
+        String group = selection.group();
+        States states = States.read(admin, letters.brokers(group), group);
+        Total total = total(directory.current().find(group), states);
+        return new Open(total.open(), states.problems());
     }
 
     private Listing list(Call call, Query query) {
@@ -184,6 +197,10 @@ public final class DeadLetterPages {
                                                         == LetterState.REDRIVEN)
                         .mapToLong(Redrive::beganMillis)
                         .max(),
-                state);
+                state,
+                // It may quote the message, so it shows only where the body does.
+                row.preview()
+                        .map(any -> row.properties().getOr(PropertyKeys.DLQ_REASON, ""))
+                        .filter(it -> !it.isEmpty()));
     }
 }

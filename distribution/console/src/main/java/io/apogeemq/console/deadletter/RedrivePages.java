@@ -52,7 +52,8 @@ public final class RedrivePages {
                             "Leave out those that were redriven or dismissed; a broker without states sends all")
                     boolean open,
             @Doc("Only count them") boolean dryRun,
-            @Doc("Go on although a broker is missing") boolean partial) {}
+            @Doc("Go on although a broker is missing") boolean partial)
+            implements Site.MayBeDryRun {}
 
     /** Names a group. */
     public record Name(String group) {}

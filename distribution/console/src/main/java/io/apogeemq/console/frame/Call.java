@@ -2,6 +2,7 @@ package io.apogeemq.console.frame;
 
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
+import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
@@ -64,6 +65,10 @@ public final class Call {
     /** False for the API, and for an open page that refreshes itself. */
     public boolean opensPage() {
         return request.header("Apogee-Refresh").isEmpty() && !request.path().startsWith("/api/");
+    }
+
+    IpAddress address() {
+        return IpAddress.of(request.peer().getAddress());
     }
 
     boolean isFromHtmx() {

@@ -72,6 +72,16 @@ public final class Endpoint<I, O> {
 
     /** As the target of a form, after which the browser goes to another page. */
     public Endpoint<I, O> form(BiFunction<I, O, Link> next) {
+        return form((call, given, result) -> next.apply(given, result));
+    }
+
+    /** Chooses the page that follows an action. */
+    public interface Next<I, O> {
+        Link after(Call call, I given, O result);
+    }
+
+    /** The same, where that page depends on the visitor. */
+    public Endpoint<I, O> form(Next<I, O> next) {
         site.route(
                 method,
                 path,
@@ -79,7 +89,7 @@ public final class Endpoint<I, O> {
                 call -> {
                     I given = Inputs.read(input, call.request(), false);
                     O result = work.apply(call, given);
-                    String url = next.apply(given, result).url();
+                    String url = next.after(call, given, result).url();
                     return call.isFromHtmx()
                             ? withWarnings(
                                     Response.empty(200).withHeader("HX-Redirect", url), result)

@@ -5,6 +5,7 @@ import gg.jte.TemplateEngine;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.console.api.Index;
 import io.apogeemq.console.api.Inputs;
 import io.apogeemq.console.api.NoInput;
@@ -16,16 +17,20 @@ import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
 import io.apogeemq.http.Routes;
+import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.json.WireJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -59,6 +64,8 @@ public final class Site implements Handler, AutoCloseable {
     private final Function<Request, Visitor> visitors;
     private final String nameServers;
     private final Room room;
+    private final AuditLog audit;
+    private final Map<String, Consumer<Call>> guards = new HashMap<>();
     private final Routes routes = new Routes();
     private final List<Operation> operations = new ArrayList<>();
     private final Texts texts = new Texts();
@@ -75,7 +82,9 @@ public final class Site implements Handler, AutoCloseable {
                     "io.apogeemq.console.templates");
 
     /** A site with nothing but the frame's own files. */
-    public Site(String nameServers, Room room, Function<Request, Visitor> visitors) {
+    public Site(
+            String nameServers, Room room, AuditLog audit, Function<Request, Visitor> visitors) {
+        this.audit = audit;
         this.room = room;
         this.visitors = visitors;
         this.nameServers = nameServers;
@@ -129,22 +138,60 @@ public final class Site implements Handler, AutoCloseable {
                 input,
                 output,
                 (call, given) -> {
-                    boolean isDone = false;
+                    int status = 500;
                     try {
                         O result = change.apply(call, given);
-                        isDone = true;
+                        status = 200;
                         return result;
+                    } catch (RuntimeException e) {
+                        status = Problem.status(e);
+                        throw e;
                     } finally {
                         caches.forEach(cached -> cached.amend(same -> same));
-                        Request request = call.request();
-                        log.info(
-                                "console action path={} user={} peer={} done={}",
-                                request.path(),
-                                call.visitor().name(),
-                                request.peer(),
-                                isDone);
+                        if (!(given instanceof MayBeDryRun it && it.dryRun())) {
+                            logChange(call, status);
+                        }
                     }
                 });
+    }
+
+    /** The input of an action that can be asked to change nothing. */
+    public interface MayBeDryRun {
+        boolean dryRun();
+    }
+
+    private void logChange(Call call, int status) {
+        Request request = call.request();
+        String user = call.visitor().name();
+        log.info(
+                "console action path={} user={} peer={} done={}",
+                request.path(),
+                user,
+                request.peer(),
+                status == 200);
+        if (call.visitor().isSignedIn()) {
+            audit.noteChange(user, call.address(), request.path(), status);
+        }
+    }
+
+    /** Brokers see only the console's address, which all visitors with one user share. */
+    private Response logRead(Call call, String pattern, Response response) {
+        if (call.visitor().isSignedIn()) {
+            Request request = call.request();
+            String topic =
+                    pattern.contains("{topic}")
+                            ? request.pathParameter("topic")
+                            : pattern.contains("/dlq/{group}")
+                                    ? GroupName.deadLetterTopic(request.pathParameter("group"))
+                                    : "*";
+            audit.note("read", call.visitor().name(), call.address(), pattern, topic);
+        }
+        return response;
+    }
+
+    /** Declares a check that all pages below a path must pass. */
+    public void guard(String prefix, Consumer<Call> check) {
+        guards.put(prefix, check);
     }
 
     /** Declares a step of signing in or out, which every policy allows. */
@@ -171,7 +218,10 @@ public final class Site implements Handler, AutoCloseable {
                 OpenApi.PREFIX + path,
                 false,
                 call ->
-                        open.apply(call, Inputs.read(input, call.request(), true))
+                        logRead(
+                                        call,
+                                        path,
+                                        open.apply(call, Inputs.read(input, call.request(), true)))
                                 .withStreamErrors(failure -> Problem.of(failure).toError()));
     }
 
@@ -250,6 +300,12 @@ public final class Site implements Handler, AutoCloseable {
                     Call call = call(request, request.query().first(Link.DONE).orElse(""));
                     if (method.equals("GET")) {
                         requireSmallBody(request);
+                        guards.forEach(
+                                (prefix, check) -> {
+                                    if (pattern.startsWith(prefix)) {
+                                        check.accept(call);
+                                    }
+                                });
                     } else {
                         call.policy().requireChange();
                     }
@@ -259,7 +315,10 @@ public final class Site implements Handler, AutoCloseable {
                                             ? bodyBytes * PARSED_BYTES_OF_A_BYTE
                                             : 0)
                                     + (readsMessages ? Room.MESSAGES_BYTES : 0);
-                    return room.with(bytes, request, () -> answer.apply(call));
+                    Response response = room.with(bytes, request, () -> answer.apply(call));
+                    return readsMessages && method.equals("GET")
+                            ? logRead(call, pattern, response)
+                            : response;
                 });
     }
 

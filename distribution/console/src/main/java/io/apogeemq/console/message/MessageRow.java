@@ -6,10 +6,12 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.PageOnly;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.remoting.protocol.query.MessageState;
+import io.apogeemq.remoting.protocol.send.RecallHandle;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,6 +96,22 @@ public record MessageRow(
                         && named.endsWith(suffix)
                         && properties.has(PropertyKeys.FIRST_POP_TIME);
         return isPopRetry ? named.substring(0, named.length() - suffix.length()) : named;
+    }
+
+    /** What recalls this message, if it waits for a timer. */
+    public Optional<String> recallHandle() {
+        return states.stream()
+                .filter(it -> it.kind() == MessageState.Kind.WAITING)
+                .filter(it -> topic.equals(TopicName.TIMER_WHEEL))
+                .map(
+                        it ->
+                                new RecallHandle(
+                                                addressedTopic,
+                                                brokerName,
+                                                it.dueMillis() + 1,
+                                                msgId)
+                                        .text())
+                .findAny();
     }
 
     /** The page of this copy. */

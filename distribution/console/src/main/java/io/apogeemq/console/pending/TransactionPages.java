@@ -11,6 +11,7 @@ import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.message.Found;
 import io.apogeemq.console.message.MessageFinder;
+import io.apogeemq.console.message.MessageRow;
 import io.apogeemq.console.message.Search;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
@@ -76,9 +77,11 @@ public final class TransactionPages {
 
     private Found givenUp(Call call, GivenUpQuery query) {
         String topic = TopicName.TRANSACTION_CHECK_EXHAUSTED;
-        return admin.topics().findRoute(topic).isEmpty()
-                ? new Found(List.of(), 0, Optional.empty(), roster.all().missing())
-                : finder.scan(
+        if (admin.topics().findRoute(topic).isEmpty()) {
+            return new Found(List.of(), 0, Optional.empty(), roster.all().missing());
+        }
+        Found found =
+                finder.scan(
                         Search.of(
                                 call,
                                 topic,
@@ -87,6 +90,17 @@ public final class TransactionPages {
                                 "",
                                 query.before(),
                                 GIVEN_UP_PER_PAGE));
+        List<MessageRow> left =
+                finder.withStates(found.messages()).stream()
+                        .filter(
+                                row ->
+                                        row.states().stream()
+                                                .allMatch(
+                                                        it ->
+                                                                it.copyId()
+                                                                        .equals(row.offsetMsgId())))
+                        .toList();
+        return new Found(left, found.scanned(), found.next(), found.problems());
     }
 
     private Resume resume(Call call, Resume resume) {

@@ -8,6 +8,8 @@ import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -17,6 +19,11 @@ import java.util.function.Function;
  * <p>Threads: safe for any thread.
  */
 final class Desk implements AutoCloseable {
+    /** Longer than an open page waits between two refreshes of its figures. */
+    private static final Duration REST = Duration.ofSeconds(6);
+
+    private final AtomicInteger serving = new AtomicInteger();
+    private volatile long usedNanos = System.nanoTime();
     private final Credentials credentials;
     private final AdminClient admin;
     private final Roster roster;
@@ -55,6 +62,13 @@ final class Desk implements AutoCloseable {
         if (now.isKnown()) {
             standing = now;
         }
+        // Its charts would go on reading, and brokers would take them for a client that a rotation
+        // must wait for.
+        if (now.hasOldPassword()
+                && serving.get() == 0
+                && System.nanoTime() - usedNanos > REST.toNanos()) {
+            clear();
+        }
         return now;
     }
 
@@ -62,7 +76,13 @@ final class Desk implements AutoCloseable {
         if (credentials.isPresent()) {
             request.allowance().moveTo(credentials.accessKey());
         }
-        return site().handle(request);
+        serving.incrementAndGet();
+        try {
+            return site().handle(request);
+        } finally {
+            usedNanos = System.nanoTime();
+            serving.decrementAndGet();
+        }
     }
 
     synchronized Site site() {

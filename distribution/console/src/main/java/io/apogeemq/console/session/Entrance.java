@@ -106,7 +106,11 @@ public final class Entrance implements Handler, AutoCloseable {
                         queued -> new BoundedExecutor("console-audit", 1, queued));
         this.anonymous = desk(Credentials.NONE);
         this.lobby =
-                new Site("", room, request -> new Visitor("", Policy.PUBLIC, true, () -> false));
+                new Site(
+                        "",
+                        room,
+                        audit,
+                        request -> new Visitor("", Policy.PUBLIC, true, () -> false));
         new SignInPages(lobby, this, cookie);
         reviews.scheduleWithFixedDelay(
                 this::review, 0, REVIEW_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -300,6 +304,7 @@ public final class Entrance implements Handler, AutoCloseable {
                 new Site(
                         desk.admin().connections().nameServers().addresses(),
                         room,
+                        audit,
                         request -> visitor(desk, request));
         new SignInPages(site, this, cookie);
         Account payer =

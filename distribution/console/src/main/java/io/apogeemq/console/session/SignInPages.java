@@ -24,7 +24,7 @@ public final class SignInPages {
      * @param problem the key of a text; empty at first
      * @param isExposed whether the password would cross a network unencrypted
      */
-    public record Form(String next, String problem, boolean isExposed) {}
+    public record Form(String next, String problem, boolean isExposed, boolean hasNewPassword) {}
 
     private final Entrance entrance;
     private final SessionCookie cookie;
@@ -74,7 +74,7 @@ public final class SignInPages {
                 status,
                 "session/signIn.jte",
                 new NoInput(),
-                new Form(next(given), problem, isExposed));
+                new Form(next(given), problem, isExposed, given.first("changed").isPresent()));
     }
 
     private static String next(Parameters given) {

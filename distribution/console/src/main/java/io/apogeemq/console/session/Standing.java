@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
  * @param replies by broker name, of those that answered
  * @param reach the widest that one of them grants
  */
-record Standing(Map<String, Reply> replies, Reach reach) {
-    static final Standing UNKNOWN = new Standing(Map.of(), Reach.ALL);
+record Standing(Map<String, Reply> replies, Reach reach, boolean hasOldPassword) {
+
+    static final Standing UNKNOWN = new Standing(Map.of(), Reach.ALL, false);
 
     /** Stands for the brokers if the NameServers refuse to name them. */
     private static final String NAME_SERVERS = "";
@@ -44,7 +45,7 @@ record Standing(Map<String, Reply> replies, Reach reach) {
         PASSED
     }
 
-    private record Told(String brokerName, Reply reply, Reach reach) {}
+    private record Told(String brokerName, Reply reply, Reach reach, boolean hasOldPassword) {}
 
     /** @param user empty for nobody */
     static Standing ask(AdminClient admin, Roster roster, String user) {
@@ -55,13 +56,14 @@ record Standing(Map<String, Reply> replies, Reach reach) {
                             .values();
             return new Standing(
                     all.stream().collect(Collectors.toMap(Told::brokerName, Told::reply)),
-                    all.stream().map(Told::reach).max(Comparator.naturalOrder()).orElse(Reach.ALL));
+                    all.stream().map(Told::reach).max(Comparator.naturalOrder()).orElse(Reach.ALL),
+                    all.stream().anyMatch(Told::hasOldPassword));
         } catch (MqException e) {
             if (ClientAddresses.isRefusal(e.getMessage())) {
-                return new Standing(Map.of(NAME_SERVERS, Reply.OPEN), Reach.ALL);
+                return new Standing(Map.of(NAME_SERVERS, Reply.OPEN), Reach.ALL, false);
             }
             return Asked.isDenial(e)
-                    ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED), Reach.OWN)
+                    ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED), Reach.OWN, false)
                     : UNKNOWN;
         }
     }
@@ -113,16 +115,19 @@ record Standing(Map<String, Reply> replies, Reach reach) {
             Reply reply = reply(told, user);
             boolean hasAll = reply != Reply.HELD_TO_RULES || told.isSuperUser();
             return new Told(
-                    name, reply, hasAll ? Reach.ALL : told.isLimited() ? Reach.OWN : Reach.CLUSTER);
+                    name,
+                    reply,
+                    hasAll ? Reach.ALL : told.isLimited() ? Reach.OWN : Reach.CLUSTER,
+                    told.hasOldPassword());
         } catch (BrokerRefusedException e) {
             if (ClientAddresses.isRefusal(e.getMessage())) { // the pages then show that refusal
-                return new Told(name, Reply.OPEN, Reach.ALL);
+                return new Told(name, Reply.OPEN, Reach.ALL, false);
             }
             if (Asked.isDenial(e)) {
-                return new Told(name, Reply.REFUSED, Reach.OWN);
+                return new Told(name, Reply.REFUSED, Reach.OWN, false);
             }
             if (e.isUnsupported()) {
-                return new Told(name, Reply.PASSED, Reach.ALL);
+                return new Told(name, Reply.PASSED, Reach.ALL, false);
             }
             throw e;
         }

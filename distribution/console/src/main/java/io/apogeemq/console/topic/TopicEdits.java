@@ -7,6 +7,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicAttributes;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Range;
@@ -32,6 +33,7 @@ public final class TopicEdits {
             @Range(min = 1, max = 65_536) OptionalInt writeQueueNums,
             Optional<Boolean> readable,
             Optional<Boolean> writable,
+            @Doc("How long messages are kept, such as 2d, or default") String retention,
             Attributes attributes,
             @Doc("Go on although consumers lose sight of queues") boolean hideQueues,
             @Doc("Go on although unconsumed messages are hidden or expire") boolean dropUnconsumed,
@@ -75,6 +77,10 @@ public final class TopicEdits {
     private Outcome edit(Call call, Edit edit) {
         String topic = edit.topic();
         Map<String, String> attributes = edit.attributes().changes(call.ui());
+        if (!edit.retention().isBlank()) {
+            String time = edit.retention().strip();
+            attributes.put(TopicAttributes.RETENTION.name(), time.equals("default") ? "" : time);
+        }
         boolean setsReserveTime =
                 !attributes.getOrDefault(TopicConfig.ATTRIBUTE_RESERVE_TIME, "").isEmpty();
         roster.recount(edit.partial());

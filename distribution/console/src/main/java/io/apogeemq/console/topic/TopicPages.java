@@ -8,12 +8,14 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.PageOnly;
 import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Page;
 import io.apogeemq.console.frame.Paging;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Roster;
+import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.Symptom;
@@ -33,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** One topic: its queues, consumers, producers, settings and route. */
@@ -152,6 +155,7 @@ public final class TopicPages {
         this.roster = roster;
         this.groups = groups;
         String one = "/topics/{topic}";
+        site.guard(one, this::requireVisible);
         site.view(one, Query.class, Queues.class, (call, in) -> queues(in))
                 .page("topic/queues.jte")
                 .api("Show the queues of a topic");
@@ -167,6 +171,20 @@ public final class TopicPages {
         site.view(one + "/route", Name.class, Route.class, (call, in) -> route(in.topic()))
                 .page("topic/route.jte")
                 .api("Show the route of a topic");
+    }
+
+    /** Anybody may read a route, so the pages would open, and each of their buttons would fail. */
+    private void requireVisible(Call call) {
+        String topic = call.request().pathParameter("topic");
+        Predicate<TopicDirectory> mayHaveIt =
+                all ->
+                        !all.problems().isEmpty()
+                                || all.topics().stream().anyMatch(it -> it.name().equals(topic));
+        if (call.visitor().isLimited()
+                && !mayHaveIt.test(directory.having(mayHaveIt))
+                && admin.topics().findRoute(topic).isPresent()) {
+            throw new HttpError(403, call.ui().t("topic.notYours", topic));
+        }
     }
 
     private Queues queues(Query query) {

@@ -111,7 +111,7 @@ public final class UserChanges {
                 .form((wanted, done) -> done.at(pageOf(wanted.user()), "user.created"))
                 .api("Create a user");
         site.action("/users/{user}", Edit.class, Outcome.class, this::edit)
-                .form((wanted, done) -> done.at(pageOf(wanted.user()), "saved"))
+                .form(UserChanges::afterEdit)
                 .api("Change the password, the type or the status of a user");
         site.action("/users/{user}/delete", Deletion.class, Outcome.class, this::delete)
                 .form((wanted, done) -> done.at(Link.to("users"), "user.deleted"))
@@ -122,6 +122,15 @@ public final class UserChanges {
         site.action("/users/{user}/rules/delete", Scope.class, Outcome.class, this::removeRules)
                 .form((wanted, done) -> done.at(pageOf(wanted.user()), "user.ruleRemoved"))
                 .api("Remove the rules of a user for one resource");
+    }
+
+    /** The visitor's session has the old password. */
+    private static Link afterEdit(Call call, Edit wanted, Outcome done) {
+        Link page = pageOf(wanted.user());
+        return wanted.user().equals(call.visitor().name())
+                        && !wanted.password().password().isEmpty()
+                ? Link.to("sign-in").with("changed", true).with("next", page.url())
+                : done.at(page, "saved");
     }
 
     private static Link pageOf(String user) {

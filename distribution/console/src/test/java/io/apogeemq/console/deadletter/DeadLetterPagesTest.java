@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.MessageListener;
+import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dead letters over HTTP, on two brokers. Each test has a topic and a group of one name. */
 @Live
@@ -56,6 +61,44 @@ class DeadLetterPagesTest {
                 () -> rows(http.json("/api/v1/dlq/" + name), "deadLetters").size() == messages,
                 () -> http.text("/api/v1/dlq/" + name));
         return sent;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pull", "orderly", "pop", "popToTheGroupsLimit"})
+    void aLetterSaysWhyItHasFailed(String way) {
+        cluster.createTopic(way, 1);
+        traffic.send(way, "thrown");
+        traffic.send(way, "asked");
+        MessageListener listener =
+                message -> {
+                    if (message.keys().contains("thrown")) {
+                        throw new IllegalStateException("<b>no\1stock" + "!".repeat(50_000));
+                    }
+                    return ConsumeResult.RETRY_LATER;
+                };
+        var builder = traffic.consumer(way, way);
+        switch (way) {
+            case "pull" -> builder.maxRetries(0).listener(listener);
+            case "orderly" -> builder.maxRetries(0).orderly(listener);
+            case "pop" -> builder.maxRetries(0).pop().listener(listener);
+            default -> {
+                http.json("/api/v1/groups", "retryMaxTimes=0&group=" + way);
+                builder.pop().listener(listener);
+            }
+        }
+        try (PushConsumer consumer = builder.build()) {
+            traffic.awaitDeadLetters(consumer.group(), 2);
+        }
+
+        List<String> reasons =
+                column(http.json("/api/v1/dlq/" + way), "deadLetters", "reason").stream()
+                        .sorted()
+                        .toList();
+        assertTrue(reasons.get(0).startsWith("java.lang.IllegalStateException: <b>no stock!"));
+        assertTrue(reasons.get(0).endsWith("!..."));
+        assertEquals("the listener asked for a retry", reasons.get(1));
+        assertTrue(http.text("/dlq/" + way).contains("&lt;b&gt;no stock"));
+        assertTrue(http.text("/dlq/" + way + "/open").contains(">2<"));
     }
 
     @Test

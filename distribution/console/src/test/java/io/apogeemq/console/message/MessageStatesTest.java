@@ -12,6 +12,7 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.LeasedMessage;
+import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -45,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -405,6 +407,45 @@ class MessageStatesTest {
         String id = producer.send(message(topic).build()).messageId();
 
         awaitShown("(?s)>" + id + "<.*>offset 1<", "/topics/" + topic + "/messages");
+    }
+
+    @Test
+    void aRestartShowsNoOtherLimitOfRetriesThanThatOfTheConsumer(@TempDir Path home) {
+        try (var own = new ConsoleCluster(home);
+                var traffic = new Traffic(own)) {
+            own.createTopic("orders", 1);
+            long offset =
+                    MessageId.parse(traffic.send("orders", "a").offsetMessageId()).physicalOffset();
+            Supplier<List<Integer>> limits =
+                    () ->
+                            own
+                                    .admin()
+                                    .messages()
+                                    .states(
+                                            own.admin().cluster().master("broker-a").address(),
+                                            offset)
+                                    .stream()
+                                    .map(MessageState::maxRetries)
+                                    .toList();
+            MessageListener later = any -> ConsumeResult.retryAfter(Duration.ofHours(1));
+            var wait = Awaitility.await().atMost(Deadline.LONG).ignoreExceptions();
+            try (var pulling =
+                            traffic.consumer("a", "orders").maxRetries(2).listener(later).build();
+                    var popping =
+                            traffic.consumer("b", "orders")
+                                    .maxRetries(3)
+                                    .pop()
+                                    .listener(later)
+                                    .build()) {
+                wait.alias(pulling.group() + popping.group())
+                        .until(limits::get, List.of(2, 3)::equals);
+            }
+
+            own.stopBroker("broker-a");
+            own.startBroker("broker-a");
+
+            wait.until(limits::get, List.of(0, 0)::equals);
+        }
     }
 
     @Test

@@ -67,6 +67,7 @@ class PendingPagesTest {
         String handle =
                 column(onBroker("/api/v1/timers?topic=later"), "timers", "recallHandle").get(0);
 
+        assertTrue(http.text("/messages/" + id).contains(handle.replace("=", "")));
         assertEquals(400, http.post("/api/v1/timers/recall", "recallHandle=x").statusCode());
         http.json("/api/v1/timers/recall", "{\"recallHandle\":\"" + handle + "\"}");
 
@@ -138,6 +139,7 @@ class PendingPagesTest {
             Deadline.await(
                     () -> !rows(http.json("/api/v1/topics/paying/messages"), "messages").isEmpty(),
                     () -> http.text(givenUp));
+            assertEquals(List.of(), rows(http.json(givenUp), "messages"));
         }
     }
 

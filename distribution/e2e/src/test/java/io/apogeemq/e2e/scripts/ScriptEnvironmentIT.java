@@ -294,8 +294,7 @@ class ScriptEnvironmentIT {
     @ParameterizedTest
     @CsvSource({"25, false", "26, true"})
     void onlyAJavaThatKnowsTheOptionIsAllowedToChangeFinalFields(int java, boolean isGiven) {
-        String options =
-                onMachine(1024, 2, "java_feature() { echo " + java + "; }; native_access");
+        String options = onMachine(1024, 2, "java_feature() { echo " + java + "; }; native_access");
 
         assertEquals(isGiven, options.contains("--enable-final-field-mutation=ALL-UNNAMED"));
     }

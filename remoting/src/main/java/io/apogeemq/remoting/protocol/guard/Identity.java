@@ -9,11 +9,13 @@ import io.apogeemq.remoting.json.BoundBody;
  * @param user empty unless the server has verified its signature
  * @param isWhiteAddress whether everything from the asking address passes without a signature
  * @param isLimited whether the user lacks Get on the cluster, and so sees only its own topics and groups
+ * @param hasOldPassword whether it has signed with the password that a rotation replaces
  */
 public record Identity(
         AccessMode mode,
         @Wire.Default String user,
         @Wire.Name("superUser") boolean isSuperUser,
         @Wire.Name("whiteAddress") boolean isWhiteAddress,
-        @Wire.Name("limited") @Wire.Sparse boolean isLimited)
+        @Wire.Name("limited") @Wire.Sparse boolean isLimited,
+        @Wire.Name("oldPassword") @Wire.Sparse boolean hasOldPassword)
         implements BoundBody {}

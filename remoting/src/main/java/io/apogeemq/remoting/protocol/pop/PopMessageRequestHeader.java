@@ -37,6 +37,10 @@ public record PopMessageRequestHeader(
         implements CommandHeader {
 
     public static final int ANY_QUEUE = -1;
+
+    /** A further field of ours: the consumer's own limit of retries, for the tools. */
+    public static final String MAX_RETRIES = "maxRetries";
+
     public static final int MAX_MESSAGES = 32;
     public static final int FROM_FIRST = 0;
     public static final int FROM_LAST = 1;

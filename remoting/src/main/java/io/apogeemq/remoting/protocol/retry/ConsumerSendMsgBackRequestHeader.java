@@ -23,8 +23,8 @@ public record ConsumerSendMsgBackRequestHeader(
 
     public static final long BY_LEVEL = -1;
 
-    /** A further field of ours: why a gateway can't deliver the message. */
-    public static final String UNDELIVERABLE = "undeliverable";
+    /** A further field of ours: why the message has failed. Only a dead letter keeps that. */
+    public static final String REASON = "reason";
 
     public ConsumerSendMsgBackRequestHeader {
         Objects.requireNonNull(group, "group");
@@ -74,5 +74,13 @@ public record ConsumerSendMsgBackRequestHeader(
         out.put("unitMode", unitMode);
         out.putUnless("maxReconsumeTimes", maxReconsumeTimes, -1);
         out.putUnless("delayMillis", delayMillis, BY_LEVEL);
+    }
+
+    /** This header with a {@link #REASON}, which may be empty. */
+    public CommandHeader because(String reason) {
+        return out -> {
+            write(out);
+            out.putUnlessEmpty(REASON, reason);
+        };
     }
 }
