@@ -41,6 +41,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
+import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserRequestHeader;
 import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.Reply;
@@ -68,7 +69,7 @@ public final class AccessFeature {
 
     private static final Permission OF_USER = aboutItself(in -> in.stringOr("username", ""));
     private static final Permission OF_SUBJECT =
-            aboutItself(in -> in.stringOr("subject", "").replaceFirst("^User:", ""));
+            aboutItself(in -> AclInfo.usernameOf(in.stringOr("subject", "User:")));
 
     private final UserDirectory directory;
     private final AccessConfig config;

@@ -117,6 +117,9 @@ final class UserAdmin {
     }
 
     void rotate(RemotingCommand request, Reply reply) {
+        if (!reply.rights().isSuperUser()) {
+            requireOwner(request, reply);
+        }
         String name = nameIn(request, reply);
         UserInfo wanted = bodyOf(request, name, reply);
         changes.make(
@@ -131,15 +134,13 @@ final class UserAdmin {
                                         + "' had only one password; if this broker has missed the rotation, that is the old one");
                     }
                     List<Secret> secrets = rotated(user, wanted.password());
-                    if (!reply.rights().isSuperUser() && !secrets.equals(user.secrets())) {
-                        requireOwner(request, reply);
-                    }
+
                     return Change.to(old.withSealed(changes.seal(name, secrets)))
                             .warning(passwords.check(request, view, name, secrets.get(0).reveal()));
                 });
     }
 
-    /** A rotation may answer a leak, so the old password must not win the account back. */
+    /** A rotation may answer a leak, so the old password must neither win the account back nor test guesses of the new one. */
     private static void requireOwner(RemotingCommand request, Reply reply) {
         if (reply.rights().hasOldPassword()) {
             throw new RequestRefused(

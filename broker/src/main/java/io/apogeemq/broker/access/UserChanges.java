@@ -97,7 +97,7 @@ final class UserChanges {
                         UserDirectory.View view = directory.view();
                         Change change = plan.apply(view);
                         warning.set(change.warning);
-                        return entriesOf(view, change);
+                        return entriesOf(view, change, reply.rights().isSuperUser());
                     });
         } catch (RequestRefused e) {
             if (e.responseCode() == ResponseCode.SERVICE_NOT_AVAILABLE
@@ -111,7 +111,8 @@ final class UserChanges {
                 confirmations.confirm().thenApply(it -> it.or(() -> own)), reply, new byte[0]);
     }
 
-    private List<StateEntry> entriesOf(UserDirectory.View view, Change change) {
+    private List<StateEntry> entriesOf(
+            UserDirectory.View view, Change change, boolean isByAdministrator) {
         if (change.entries.isEmpty()) {
             return List.of();
         }
@@ -120,7 +121,13 @@ final class UserChanges {
         for (StateEntry entry : change.entries) {
             if (!view.table().has(entry)) {
                 List<StateEntry> written = administrators.versioned(view.table(), entry);
-                entries.addAll(UserTable.dated(written, versionFor(view, entry)));
+                // A user's own change keeps the version, or it could overrule a revocation that
+                // this set has missed.
+                UserVersion version =
+                        isByAdministrator
+                                ? versionFor(view, entry)
+                                : view.table().versionOf(entry.key());
+                entries.addAll(UserTable.dated(written, version));
             }
         }
         changedNanos = OptionalLong.of(clock.nanoTime());

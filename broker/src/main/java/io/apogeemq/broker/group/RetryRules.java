@@ -32,6 +32,8 @@ public final class RetryRules {
     /** By group: the limit that its consumers last named; negative: the group's own. */
     private final Map<String, Integer> askedLimits = new ConcurrentHashMap<>();
 
+    private final Map<String, Integer> limitsOfPops = new ConcurrentHashMap<>(); // the same
+
     /**
      * @param delayLevels number of delay levels
      */
@@ -99,12 +101,13 @@ public final class RetryRules {
     }
 
     /** Notes the limit of a consumer that pops, or sends a message back; negative: the group's. Hot. */
-    public void noteLimit(String group, int askedLimit) {
-        Integer known = askedLimits.get(group);
+    public void noteLimit(String group, int askedLimit, boolean pops) {
+        Map<String, Integer> limits = pops ? limitsOfPops : askedLimits;
+        Integer known = limits.get(group);
         if ((known == null || known != askedLimit) && groups.findOrNull(group) != null) {
-            askedLimits.put(group, askedLimit);
-            if (known == null && askedLimits.size() % SWEEP_GROUPS == 0) {
-                askedLimits.keySet().removeIf(name -> groups.findOrNull(name) == null);
+            limits.put(group, askedLimit);
+            if (known == null && limits.size() % SWEEP_GROUPS == 0) {
+                limits.keySet().removeIf(name -> groups.findOrNull(name) == null);
             }
         }
     }
@@ -117,7 +120,7 @@ public final class RetryRules {
 
     /** The same for a popped message, whose consumer can only lower the broker's limit. */
     public int limitOfPopped(String group, int ofBroker) {
-        int asked = askedLimits.getOrDefault(group, 0);
+        int asked = limitsOfPops.getOrDefault(group, 0);
         return asked < 0 ? ofBroker : Math.min(asked, ofBroker);
     }
 

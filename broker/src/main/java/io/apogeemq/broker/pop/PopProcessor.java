@@ -115,7 +115,8 @@ final class PopProcessor implements RequestProcessor {
         }
         retries.noteLimit(
                 header.consumerGroup(),
-                request.fields().intOr(PopMessageRequestHeader.MAX_RETRIES, -1));
+                request.fields().intOr(PopMessageRequestHeader.MAX_RETRIES, -1),
+                true);
         start(header, parts.gate().choice(), request, reply);
     }
 

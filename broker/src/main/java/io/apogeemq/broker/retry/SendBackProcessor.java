@@ -209,7 +209,7 @@ public final class SendBackProcessor implements RequestProcessor {
                     .ifPresent(topic -> reply.rights().requireStored(topic, Rights.SUB));
             requireRightMessage(message, asked);
             if (asked.delayLevel() >= 0) { // a dead letter is asked for without a limit
-                rules.noteLimit(group.groupName(), asked.maxReconsumeTimes());
+                rules.noteLimit(group.groupName(), asked.maxReconsumeTimes(), false);
             }
             boolean isDead =
                     rules.isDead(

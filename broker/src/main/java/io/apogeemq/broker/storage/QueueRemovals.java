@@ -39,7 +39,7 @@ final class QueueRemovals implements TopicCheck {
                 .serve(
                         PREVIEW_TOPIC_DELETION,
                         this::previewDeletion,
-                        Permission.topic(Action.DELETE),
+                        Permission.topic(Action.DELETE).reading(),
                         ADMIN,
                         MASTER);
     }

@@ -8,6 +8,7 @@ import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+@Live
 class ReceiptAnswersTest {
     private final PopTopics popped =
             new PopTopics(

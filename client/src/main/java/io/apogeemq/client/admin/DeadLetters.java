@@ -163,7 +163,7 @@ public final class DeadLetters {
                 new TopicReader(calls, topic, GroupName.TOOLS_CONSUMER, topics.route(topic));
         if (reader.queues().isEmpty()) { // as RocketMQ 4.9 creates them
             throw new NotFoundException(
-                    "the request for the dead letters of group '"
+                    "the dead letters of group '"
                             + group
                             + "' can't be read: change the permission of their topic with 'mqadmin"
                             + " updateTopic -c DefaultCluster -t "

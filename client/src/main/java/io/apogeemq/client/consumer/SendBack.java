@@ -162,19 +162,20 @@ final class SendBack {
     private CompletableFuture<Void> sendCopy(
             HeldQueue queue, MessageExt stored, ConsumeResult result) {
         return policy.applyTo(result, queue.queue(), stored.reconsumeTimes())
-                .thenCompose(timed -> sendCopy(stored, settings.levelFor(timed)));
+                .thenCompose(timed -> sendCopy(stored, settings.levelFor(timed), result));
     }
 
-    private CompletableFuture<Void> sendCopy(MessageExt stored, int delayLevel) {
+    private CompletableFuture<Void> sendCopy(
+            MessageExt stored, int delayLevel, ConsumeResult result) {
         MessageExt message = received.plain(stored);
         if (message.isCompressed() || message.isPacked()) {
             return CompletableFuture.failedFuture(
                     new InvalidMessageException("its body can't be decompressed or unpacked"));
         }
-        return producer().sendAsync(copy(message, delayLevel)).thenAccept(receipt -> {});
+        return producer().sendAsync(copy(message, delayLevel, result)).thenAccept(receipt -> {});
     }
 
-    private Message copy(MessageExt message, int delayLevel) {
+    private Message copy(MessageExt message, int delayLevel, ConsumeResult result) {
         int retries = message.reconsumeTimes() + 1;
         boolean isDead = delayLevel == DEAD_LETTER;
         MessageProperties.Builder properties = message.properties().toBuilder();
@@ -188,6 +189,10 @@ final class SendBack {
                         != RetrySettings.NO_LIMIT) { // beyond its limit it is a dead letter
             int limit = isDead ? retries - 1 : settings.maxRetries();
             properties.put(PropertyKeys.MAX_RECONSUME_TIMES, Integer.toString(limit));
+        }
+        if ((isDead || settings.isLast(result, retries - 1))
+                && message.properties().textLength() < MessageProperties.MAX_BYTES / 4) {
+            properties.put(PropertyKeys.DLQ_REASON, result.reason());
         }
         if (!isDead) {
             int level =

@@ -63,7 +63,7 @@ class ApplyTest {
                 groups:
                   billing: {retryMaxTimes: 5, consumeModes: {no: POP}}
                 """);
-        cluster.assertPrints("dry run, nothing was changed; changes: 10", apply + " --dryRun");
+        cluster.assertPrints("dry run, nothing was changed; changes: 6", apply + " --dryRun");
         assertEquals(List.of(), queues("no"));
         assertEquals(10, cluster.json(apply).arrayOrEmpty("changes").size());
         cluster.assertPrints("nothing to change", apply);
@@ -278,7 +278,7 @@ class ApplyTest {
                             CommandServer.startSecond(
                                     first, folder.resolve("b"), Optional.empty());
                     var client = AdminClient.connect(second.nameServerAddress())) {
-                assertTrue(waiting.join().out().contains("changes: 2"), waiting.join()::toString);
+                assertTrue(waiting.join().out().contains("changes: 1"), waiting.join()::toString);
                 client.cluster()
                         .updateBrokerConfig(
                                 client.cluster().master("broker-b").address(),

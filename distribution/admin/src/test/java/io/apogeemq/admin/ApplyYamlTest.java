@@ -51,14 +51,14 @@ class ApplyYamlTest {
                 ---
                 """);
 
-        assertTrue(plan.contains("changes: 6"), plan);
+        assertTrue(plan.contains("changes: 3"), plan);
     }
 
     @Test
     void readsManyAliases() throws IOException {
         String plan = dryRun("topics:\n  t: &usual {queues: 3}\n" + lines(2000, "  t#: *usual"));
 
-        assertTrue(plan.contains("changes: 4002"), plan);
+        assertTrue(plan.contains("changes: 2001"), plan);
         assertTrue(plan.contains("total: 2001 topics"), plan);
         assertEquals(2001, plan.lines().filter(it -> it.matches("all +create .*")).count());
     }
@@ -205,7 +205,7 @@ class ApplyYamlTest {
                         "%s %s %s %s".formatted(c, b, a, a),
                         folder + "/all",
                         folder + "/all/*.{yaml,YML} -f " + folder + "/a*/t*/?.yaml")) {
-            cluster.assertPrints("changes: 10", "apply -f " + files + " --dryRun");
+            cluster.assertPrints("changes: 4", "apply -f " + files + " --dryRun");
         }
     }
 
@@ -255,13 +255,13 @@ class ApplyYamlTest {
     @Test
     void changesSettingsBeforeTheTopicsThatNeedThem() throws IOException {
         try (var own = new TwoBrokers(folder.resolve("own"))) {
-            own.assertPrints("changes: 2", apply("settings: {fileReservedTime: 24}"));
+            own.assertPrints("changes: 1", apply("settings: {fileReservedTime: 24}"));
             String apply =
                     apply(
                             "settings: {fileReservedTime: 30d, autoCreateSubscriptionGroup: no}\ntopics: {long: {retention: 20d}}");
 
             own.assertPrints("broker-b: 24 -> 30d", apply + " --dryRun");
-            own.assertPrints("applied; changes: 6", apply);
+            own.assertPrints("applied; changes: 3", apply);
 
             own.assertPrints("nothing to change", apply("settings: {fileReservedTime: 720}"));
             own.done("exportMetadata -c DefaultCluster --yaml -f " + folder);
@@ -273,7 +273,7 @@ class ApplyYamlTest {
             String shorter = apply("settings: {fileReservedTime: 25d, timerMaxDelaySec: 600}");
             CommandLineRun run = own.run(shorter);
             assertEquals(1, run.exitCode());
-            assertTrue(run.out().contains("changes: 2; differences that stay: 2"), run::toString);
+            assertTrue(run.out().contains("changes: 1; differences that stay: 2"), run::toString);
             run.errLines().stream()
                     .filter(it -> it.contains("would drop"))
                     .forEach(it -> own.run(it.replaceFirst(".*'mqadmin (.*)'", "$1")));

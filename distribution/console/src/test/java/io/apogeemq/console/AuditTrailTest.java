@@ -68,6 +68,7 @@ class AuditTrailTest {
     @Test
     void aDryRunHasNoLineAndASkipHasItsPlace() {
         cluster.createTopic("poison", 1);
+        cluster.createTopic("quiet", 1);
         traffic.send("poison", "a");
         traffic.giveUp("tasters", "poison", 1);
         traffic.consumeAll("tasters", "poison");
@@ -77,11 +78,17 @@ class AuditTrailTest {
                 audited(
                         () -> {
                             root.json("/api/v1/dlq/tasters/redrives", "all=true&dryRun=true");
+                            cluster.admin()
+                                    .cluster()
+                                    .contents(
+                                            cluster.admin().cluster().master("broker-a").address())
+                                    .previewDeletion("quiet");
                             root.json(
                                     "/api/v1/groups/tasters/skip",
                                     "topic=poison&brokerName=broker-a&queueId=0&offset=1");
                         });
 
+        assertFalse(lines.contains("PREVIEW_TOPIC"), lines);
         assertFalse(lines.contains("REDRIVE") || lines.contains("redrives"), lines);
         assertTrue(
                 lines.matches("(?s).*SKIP_MESSAGE[^\\n]*\"offset\":\"2\",\"queueId\":\"0\".*"),

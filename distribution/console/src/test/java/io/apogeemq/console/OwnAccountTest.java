@@ -3,14 +3,17 @@ package io.apogeemq.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.Secret;
 import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,9 +69,28 @@ class OwnAccountTest {
 
         assertEquals(
                 403, old.post(path, "rotation=start&password=" + first.secretKey()).statusCode());
+        assertEquals(403, old.post(path, "rotation=start&password=" + NEXT).statusCode());
         assertEquals(403, old.post(path, "rotation=finish").statusCode());
         cluster.http().as(new Credentials("ship", NEXT)).json(path, "rotation=finish");
         Deadline.await(() -> old.get(path).statusCode() == 401, () -> "the old password works");
+    }
+
+    @Test
+    void aRotationOverrulesNoRevocationThatItsSetHasMissed() {
+        Credentials gone = team("gone");
+        String first = cluster.admin().cluster().master("broker-a").address();
+        cluster.admin().users().delete(first, "gone");
+        try (var own = AdminClient.connect(cluster.nameServers(), gone)) {
+            own.users().rotate(own.cluster().master("broker-b").address(), "gone", Secret.of(NEXT));
+        }
+
+        cluster.stopBroker("broker-b");
+        String second = cluster.startBroker("broker-b");
+
+        Awaitility.await()
+                .atMost(Deadline.LONG)
+                .ignoreExceptions()
+                .until(() -> cluster.admin().users().find(second, "gone").isEmpty());
     }
 
     @Test

@@ -49,6 +49,7 @@ final class DismissProcessor implements RequestProcessor {
                             + ": name fewer messages at once");
         }
         Dismissal asked = WireJson.read(body, Dismissal.class);
+        reply.rights().note("filter", WireJson.text(asked.filter()));
         state.confirmations().requireReplicas();
 
         String topic = GroupName.deadLetterTopic(group);

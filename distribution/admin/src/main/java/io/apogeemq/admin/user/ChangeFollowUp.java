@@ -48,6 +48,14 @@ public final class ChangeFollowUp {
         }
         try (AdminClient admin = call.adminAs(signer())) {
             var inspections = Asked.inspections(admin);
+            if (isOwn()
+                    && !call.arguments().has("userType")
+                    && Asked.of(master, () -> inspections.identity(master))
+                            .answer()
+                            .filter(it -> it.user().equals(user) && !it.isSuperUser())
+                            .isPresent()) {
+                return; // only brokers know a normal user
+            }
             var versions = Asked.of(master, () -> inspections.administrators(master));
             if (versions.answer().isEmpty() && isOwn()) {
                 warnUnchecked(versions.problem());

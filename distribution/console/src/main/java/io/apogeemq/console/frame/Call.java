@@ -4,10 +4,13 @@ import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.http.Parameters;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** One request to a view or an action. Threads: one at a time. */
@@ -16,6 +19,7 @@ public final class Call {
     private final Room room;
     private final Request request;
     private final Ui ui;
+    private Optional<String> topicRead = Optional.empty();
 
     Call(TemplateEngine templates, Room room, Request request, Ui ui) {
         this.room = room;
@@ -65,6 +69,23 @@ public final class Call {
     /** False for the API, and for an open page that refreshes itself. */
     public boolean opensPage() {
         return request.header("Apogee-Refresh").isEmpty() && !request.path().startsWith("/api/");
+    }
+
+    /** Names the topic of a message that was found by its id, for the audit log. */
+    public void noteRead(String topic) {
+        topicRead = Optional.of(topic);
+    }
+
+    /** Empty if a page has only shown its form; {@code *} for a search in all topics. */
+    Optional<String> topicRead(String pattern) {
+        if (pattern.contains("{topic}")) {
+            return Optional.of(request.pathParameter("topic"));
+        }
+        if (pattern.contains("/dlq/{group}")) {
+            return Optional.of(GroupName.deadLetterTopic(request.pathParameter("group")));
+        }
+        Parameters query = request.query();
+        return topicRead.or(() -> query.first("id").or(() -> query.first("key")).map(any -> "*"));
     }
 
     IpAddress address() {

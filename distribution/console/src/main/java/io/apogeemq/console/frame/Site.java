@@ -5,7 +5,6 @@ import gg.jte.TemplateEngine;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.BoundedExecutor;
-import io.apogeemq.common.group.GroupName;
 import io.apogeemq.console.api.Index;
 import io.apogeemq.console.api.Inputs;
 import io.apogeemq.console.api.NoInput;
@@ -177,14 +176,15 @@ public final class Site implements Handler, AutoCloseable {
     /** Brokers see only the console's address, which all visitors with one user share. */
     private Response logRead(Call call, String pattern, Response response) {
         if (call.visitor().isSignedIn()) {
-            Request request = call.request();
-            String topic =
-                    pattern.contains("{topic}")
-                            ? request.pathParameter("topic")
-                            : pattern.contains("/dlq/{group}")
-                                    ? GroupName.deadLetterTopic(request.pathParameter("group"))
-                                    : "*";
-            audit.note("read", call.visitor().name(), call.address(), pattern, topic);
+            call.topicRead(pattern)
+                    .ifPresent(
+                            it ->
+                                    audit.note(
+                                            "read",
+                                            call.visitor().name(),
+                                            call.address(),
+                                            pattern,
+                                            it));
         }
         return response;
     }

@@ -196,7 +196,10 @@ public final class MessagePages {
 
     private LocatedMessage find(Call call, Address address) {
         String id = address.id().strip();
-        return finder.at(id).orElseGet(() -> newestCopy(call.ui(), id, address.topic()));
+        LocatedMessage found =
+                finder.at(id).orElseGet(() -> newestCopy(call.ui(), id, address.topic()));
+        call.noteRead(found.message().addressedTopic());
+        return found;
     }
 
     private LocatedMessage newestCopy(Ui ui, String id, String topic) {
