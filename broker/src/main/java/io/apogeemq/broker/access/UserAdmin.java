@@ -134,7 +134,6 @@ final class UserAdmin {
                                         + "' had only one password; if this broker has missed the rotation, that is the old one");
                     }
                     List<Secret> secrets = rotated(user, wanted.password());
-
                     return Change.to(old.withSealed(changes.seal(name, secrets)))
                             .warning(passwords.check(request, view, name, secrets.get(0).reveal()));
                 });

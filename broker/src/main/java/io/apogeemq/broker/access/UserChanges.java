@@ -121,8 +121,7 @@ final class UserChanges {
         for (StateEntry entry : change.entries) {
             if (!view.table().has(entry)) {
                 List<StateEntry> written = administrators.versioned(view.table(), entry);
-                // A user's own change keeps the version, or it could overrule a revocation that
-                // this set has missed.
+                // A user's own change keeps the version, so it overrules no missed revocation.
                 UserVersion version =
                         isByAdministrator
                                 ? versionFor(view, entry)

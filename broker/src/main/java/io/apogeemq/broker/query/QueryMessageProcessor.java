@@ -45,8 +45,7 @@ public final class QueryMessageProcessor {
                     (request, rights) -> {
                         String topic = request.fields().requireString("topic");
                         if (OnlyVisible.isAskedIn(request) && !rights.mayRead(topic)) {
-                            // A tool looks for related records, so nobody has tried a forbidden
-                            // topic.
+                            // A tool has chosen the topic, so its user is not logged as refused.
                             throw Reason.NOT_AUTHORIZED.refusal(
                                     "user '%s' needs Sub or Get on topic '%s'"
                                             .formatted(rights.user(), topic));
