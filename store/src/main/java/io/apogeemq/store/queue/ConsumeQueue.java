@@ -55,6 +55,7 @@ public sealed class ConsumeQueue permits BatchQueue {
     private final LogView log;
     private final EntryRepair repair;
 
+    private final Object identity = new Object();
     private final ReentrantLock lock;
     private volatile long minOffset; // written under lock; right for a log that begins at minFor
     private volatile long minFor; // written under lock, after minOffset
@@ -130,6 +131,11 @@ public sealed class ConsumeQueue permits BatchQueue {
             dirtyFrom = found.dirtyFrom();
             namedFiles = -1;
         }
+    }
+
+    /** Stands for this queue in a cache, which must not keep a deleted one in memory. */
+    public Object identity() {
+        return identity;
     }
 
     public String topic() {

@@ -16,7 +16,7 @@ import java.io.IOException;
 final class EntryWindow {
 
     private final EntryBuffer entries;
-    private ConsumeQueue queue; // null: nothing read yet
+    private Object queue; // its identity; null: nothing read yet
     private long first; // queue offset of the first entry
 
     EntryWindow(int capacity) {
@@ -38,10 +38,10 @@ final class EntryWindow {
         if (isCached(wantedQueue, queueOffset)) {
             return (int) (queueOffset - first);
         }
-        boolean readsOn = queue == wantedQueue && queueOffset == first + entries.count();
+        boolean readsOn = queue == wantedQueue.identity() && queueOffset == first + entries.count();
         queue = null; // invalid if the read fails
         wantedQueue.read(queueOffset, readsOn ? entries.capacity() : wanted, entries);
-        queue = wantedQueue;
+        queue = wantedQueue.identity();
         first = queueOffset;
         return 0;
     }
@@ -52,7 +52,7 @@ final class EntryWindow {
     }
 
     private boolean isCached(ConsumeQueue wantedQueue, long queueOffset) {
-        return queue == wantedQueue
+        return queue == wantedQueue.identity()
                 && queueOffset >= first
                 && queueOffset < first + entries.count();
     }
