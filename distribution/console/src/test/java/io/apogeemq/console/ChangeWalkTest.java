@@ -414,6 +414,7 @@ class ChangeWalkTest {
 
     private static String filled(String action) {
         return action.replace("{topic}", "orders")
+                .replace("{broker}", "broker-a")
                 .replace("{group}", "billing")
                 .replace("{user}", "shop");
     }

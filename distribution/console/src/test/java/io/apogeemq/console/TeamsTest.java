@@ -76,6 +76,21 @@ class TeamsTest {
     }
 
     @Test
+    void aTeamAsksAboutItselfAndRotatesItsPassword() throws IOException {
+        addTeam("crm");
+        for (String command :
+                List.of(
+                        "getUser -u crm",
+                        "getAcl -s User:crm",
+                        "explainAccess -u crm -a Pub -r Topic:crm-orders",
+                        "updateUser -u crm --rotate -p the-next-passw0rd",
+                        "updateUser -u crm --finishRotation")) {
+            assertEquals(0, mqadmin(contextOf("crm"), command), command);
+        }
+        assertEquals(1, mqadmin(contextOf("crm"), "getAcl -s User:pay"));
+    }
+
+    @Test
     void aTeamStoresNoModeForAnInventedTopic() throws IOException {
         Credentials user = addTeam("modes");
         try (AdminClient team =
