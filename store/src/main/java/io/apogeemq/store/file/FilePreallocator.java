@@ -33,6 +33,9 @@ public final class FilePreallocator implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FilePreallocator.class);
     private static final int STEP_BYTES = 2 * MappedFile.CHUNK_BYTES;
 
+    /** Light traffic writes single records, and Linux visits all blocks of a page for each write and flush. */
+    private static final int LIGHT_CHUNK_BYTES = 64 * 1024;
+
     /** Larger, since each costs a commit of the file system's journal. */
     private static final int FORCED_STEP_BYTES = 2 << 20;
 
@@ -137,7 +140,7 @@ public final class FilePreallocator implements AutoCloseable {
     public void require(MappedFile file, int upTo) throws IOException {
         int restOfChunk = -upTo & (MappedFile.CHUNK_BYTES - 1);
         int ahead = progress.mayGrow() ? Math.min(restOfChunk, windowBytes / 16) : 0;
-        grow(() -> file.allocate(Math.max(upTo, upTo + ahead)));
+        grow(() -> file.allocate(Math.max(upTo, upTo + ahead), MappedFile.CHUNK_BYTES));
         wake();
     }
 
@@ -245,7 +248,7 @@ public final class FilePreallocator implements AutoCloseable {
     private long prepare(MappedFile file, int target) throws IOException {
         long startNanos = clock.nanoTime();
         int upTo = (int) Math.min(target, (long) file.allocatedEnd() + stepBytes());
-        grow(() -> file.allocate(upTo));
+        grow(() -> file.allocate(upTo, LIGHT_CHUNK_BYTES));
         if (forcesBlocks.getAsBoolean()) {
             forceBlocks(file);
         }

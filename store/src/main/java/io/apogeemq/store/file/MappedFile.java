@@ -133,15 +133,16 @@ public final class MappedFile {
     /**
      * Writes zeros from the allocated end up to a position.
      *
+     * @param chunkBytes the size of the pages that the page cache should use, at most {@link #CHUNK_BYTES}
      * @throws IOException if the disk is full or broken; what was allocated before stays allocated
      */
-    public void allocate(int upTo) throws IOException {
+    void allocate(int upTo, int chunkBytes) throws IOException {
         allocationLock.lock();
         try {
             int end = Math.min(upTo, fileBytes);
             while (allocatedEnd < end) {
                 int from = allocatedEnd;
-                int length = Math.min(end - from, CHUNK_BYTES - from % CHUNK_BYTES);
+                int length = Math.min(end - from, chunkBytes - from % chunkBytes);
                 file.write(ZEROS.slice(0, length), from);
                 allocatedEnd = from + length;
             }
