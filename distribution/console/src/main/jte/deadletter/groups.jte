@@ -13,7 +13,7 @@
     @template.message.submit(ui = ui, isFiltered = view.matches().isPresent())
   </form>
   @if(view.matches().isPresent())
-    @template.message.matches(ui = ui, matches = view.matches().get(), none = ui.t("dlq.notFound", input.id()))
+    @template.message.matches(ui = ui, matches = view.matches().get(), none = ui.absent(view.matches().get().problems(), ui.t("dlq.notFound", input.id())))
     !{String sharedId = view.matches().get().messages().stream().map(it -> it.msgId()).findFirst().orElse(input.id());}
     <p><a href="${Link.to("messages").with("id", sharedId).url()}">${ui.t("dlq.allCopies")}</a></p>
   @else

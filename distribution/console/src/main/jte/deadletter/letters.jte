@@ -17,7 +17,7 @@
 !{boolean wasRedriven = view.redrives().filter(it -> !it.redrives().isEmpty()).isPresent();}
 !{String period = isRunning ? "1" : input.isFiltered() ? "30" : "5";}
 @template.group.frame(ui = ui, group = group, tab = "dlq", badges = @`
-  <span id="total" data-live="${period}">@template.ui.badge(tone = total.open() > 0 ? "bad" : "ok", text = total.hasStates() && total.stored() > 0 ? ui.t("dlq.openOf", total.open(), total.stored()) : ui.t("dlq.total", total.stored()))</span>
+  <span id="total" data-live="${period}">@template.ui.badge(tone = total.open() > 0 ? "bad" : view.problems().isEmpty() ? "ok" : "warn", text = total.stored() == 0 ? ui.absent(view.problems(), ui.t("dlq.total", 0)) : total.hasStates() ? ui.t("dlq.openOf", total.open(), total.stored()) : ui.t("dlq.total", total.stored()))</span>
 `, content = @`
   <form class="card query" role="search" action="${ui.here().path()}" data-tidy>
     @template.message.field(name = "id", label = ui.t("message.id"), value = input.id(), wide = true)
@@ -53,7 +53,7 @@
   </div>
   <section class="card" id="letters" data-live="${period}" data-selection>
     @if(view.deadLetters().isEmpty())
-      @template.ui.empty(title = view.next().isPresent() ? ui.t("message.noneYet", view.scanned()) : ui.t(input.isFiltered() ? "message.noMatch" : "dlq.noneInGroup"))
+      @template.ui.empty(title = view.next().isPresent() ? ui.t("message.noneYet", view.scanned()) : ui.absent(view.problems(), ui.t(input.isFiltered() ? "message.noMatch" : "dlq.noneInGroup")))
     @else
       <div class="card-head">
         <div class="toolbar">

@@ -1,4 +1,4 @@
-@import io.apogeemq.admin.finding.Diagnosis
+@import io.apogeemq.admin.diagnosis.finding.Diagnosis
 @import io.apogeemq.console.frame.Ui
 @param Ui ui
 @param Diagnosis view

@@ -8,7 +8,7 @@
   <div id="members" data-live="5">
     @template.ui.problems(ui = ui, problems = view.problems())
     @if(view.members().isEmpty())
-      <section class="card">@template.ui.empty(title = ui.t("group.members.none"))</section>
+      <section class="card">@template.ui.empty(title = ui.absent(view.problems(), ui.t("group.members.none")))</section>
     @else
       @if(!view.variants().isEmpty())
         @template.group.variants(ui = ui, variants = view.variants())

@@ -22,6 +22,6 @@
       `)
     </section>
   @else
-    @template.message.matches(ui = ui, matches = view, none = input.id().isBlank() ? ui.t("message.noMatch") : ui.t("message.notFound", input.id()))
+    @template.message.matches(ui = ui, matches = view, none = input.id().isBlank() ? ui.absent(view.problems(), ui.t("message.noMatch")) : ui.absent(view.problems(), ui.t("message.notFound", input.id())))
   @endif
 `)

@@ -15,7 +15,7 @@
     <section class="card">
       <div class="card-head"><h2>${ui.t("topic.tab.lite")}</h2><span class="muted">${ui.t("lite.total", ui.number(view.total()))}</span></div>
       @if(view.items().isEmpty())
-        @template.ui.empty(title = ui.t(view.total() == 0 ? "lite.none" : "lite.noMatch"))
+        @template.ui.empty(title = ui.absent(view.problems(), ui.t(view.total() == 0 ? "lite.none" : "lite.noMatch")))
       @else
         <div class="table-wrap"><table aria-label="${ui.t("topic.tab.lite")}">
           <thead><tr>

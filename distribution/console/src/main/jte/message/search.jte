@@ -39,7 +39,7 @@
       @elseif(found.next().isPresent())
         @template.ui.empty(title = ui.t("message.noneYet", found.scanned()))
       @elseif(input.isFiltered() || !input.before().isEmpty())
-        @template.ui.empty(title = ui.t("message.noMatch"))
+        @template.ui.empty(title = ui.absent(found.problems(), ui.t("message.noMatch")))
       @else
         @template.ui.empty(title = ui.t("message.none"))
       @endif

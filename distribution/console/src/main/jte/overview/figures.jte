@@ -44,7 +44,7 @@
             <td class="num">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
           </tr>
         @else
-          <tr><td colspan="3" class="muted"><a href="/topics">${ui.t(ui.visitor().isLimited() ? "topic.noneOwn" : "topic.none")}</a></td></tr>
+          <tr><td colspan="3" class="muted"><a href="/topics">${ui.absent(view.problems(), ui.t(ui.visitor().isLimited() ? "topic.noneOwn" : "topic.none"))}</a></td></tr>
         @endfor
         </tbody>
       </table>
@@ -66,7 +66,7 @@
             <td class="num">${ui.duration(group.oldestAgeMillis())}</td>
           </tr>
         @else
-          <tr><td colspan="3" class="muted">${ui.t("overview.noneBehind")}</td></tr>
+          <tr><td colspan="3" class="muted">${ui.absent(view.problems(), ui.t("overview.noneBehind"))}</td></tr>
         @endfor
         </tbody>
       </table>

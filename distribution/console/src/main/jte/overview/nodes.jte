@@ -1,4 +1,4 @@
-@import io.apogeemq.admin.doctor.ZoneSafety.Verdict
+@import io.apogeemq.admin.cluster.ZoneSafety.Verdict
 @import io.apogeemq.console.broker.Node
 @import io.apogeemq.console.broker.NodeChange
 @import io.apogeemq.console.frame.Link

@@ -21,7 +21,7 @@
   @endif
   @if(view.isEmpty())
     <section class="card">
-      @template.ui.empty(title = ui.t("frame.noMatch"), content = @`
+      @template.ui.empty(title = ui.absent(view.problems(), ui.t("frame.noMatch")), content = @`
         <div class="actions">
           @if(!view.problems().isEmpty() && !input.q().isBlank())
             <a class="button" href="${Link.topic(input.q().strip()).url()}">${ui.t("overview.search.topic")}</a>

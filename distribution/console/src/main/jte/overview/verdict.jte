@@ -1,5 +1,5 @@
-@import io.apogeemq.admin.finding.Diagnosis
-@import io.apogeemq.admin.finding.Verdict
+@import io.apogeemq.admin.diagnosis.finding.Diagnosis
+@import io.apogeemq.admin.diagnosis.finding.Verdict
 @import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @import io.apogeemq.console.overview.OverviewPage

@@ -8,7 +8,7 @@
     @template.ui.problems(ui = ui, problems = view.problems())
     <section class="card">
       @if(view.jobs().isEmpty())
-        @template.ui.empty(title = ui.t("pending.jobs.none"), content = @`<p>${ui.t("pending.jobs.about")}</p>`)
+        @template.ui.empty(title = ui.absent(view.problems(), ui.t("pending.jobs.none")), content = @`<p>${ui.t("pending.jobs.about")}</p>`)
       @else
         <div class="table-wrap"><table aria-label="${ui.t("nav.copy-jobs")}">
           <thead><tr>

@@ -9,7 +9,7 @@
   @template.ui.problems(ui = ui, problems = view.problems())
   <section class="card">
     @if(view.messages().isEmpty())
-      @template.ui.empty(title = view.next().isPresent() ? ui.t("message.noneYet", view.scanned()) : ui.t("pending.givenUp.none"), content = @`<p>${ui.t("pending.givenUp.about")}</p>`)
+      @template.ui.empty(title = view.next().isPresent() ? ui.t("message.noneYet", view.scanned()) : ui.absent(view.problems(), ui.t("pending.givenUp.none")), content = @`<p>${ui.t("pending.givenUp.about")}</p>`)
     @else
       <div class="table-wrap"><table aria-label="${ui.t("pending.givenUp")}">
         <thead><tr>

@@ -12,7 +12,7 @@
     @endif
     <section class="card">
       @if(view.consumers().total() == 0)
-        @template.ui.empty(title = ui.t(view.otherGroups() > 0 ? "topic.noOwnConsumers" : "topic.noConsumers"), content = @`<p>${ui.t("topic.noConsumers.hint")}</p>`)
+        @template.ui.empty(title = ui.absent(view.problems(), ui.t(view.otherGroups() > 0 ? "topic.noOwnConsumers" : "topic.noConsumers")), content = @`<p>${ui.t("topic.noConsumers.hint")}</p>`)
       @else
         <div class="table-wrap">
           <table aria-label="${ui.t("topic.tab.consumers")}">

@@ -9,7 +9,7 @@
     @template.ui.problems(ui = ui, problems = view.problems())
     <section class="card">
       @if(view.producers().total() == 0)
-        @template.ui.empty(title = ui.t("topic.noProducers"))
+        @template.ui.empty(title = ui.absent(view.problems(), ui.t("topic.noProducers")))
       @else
         <div class="table-wrap">
           <table aria-label="${ui.t("topic.tab.producers")}">

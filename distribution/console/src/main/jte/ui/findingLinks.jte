@@ -1,7 +1,7 @@
-@import io.apogeemq.admin.finding.About
-@import io.apogeemq.admin.finding.Fact
-@import io.apogeemq.admin.finding.Finding
-@import io.apogeemq.admin.finding.Kind
+@import io.apogeemq.admin.cluster.About
+@import io.apogeemq.admin.diagnosis.finding.Fact
+@import io.apogeemq.admin.diagnosis.finding.Finding
+@import io.apogeemq.admin.diagnosis.finding.Kind
 @import io.apogeemq.console.frame.FindingLink
 @import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui

@@ -1,6 +1,6 @@
-@import io.apogeemq.admin.finding.Diagnosis
-@import io.apogeemq.admin.finding.Finding
-@import io.apogeemq.admin.finding.FoldedFinding
+@import io.apogeemq.admin.diagnosis.finding.Diagnosis
+@import io.apogeemq.admin.diagnosis.finding.Finding
+@import io.apogeemq.admin.diagnosis.finding.FoldedFinding
 @import io.apogeemq.console.frame.Ui
 @param Ui ui
 @param Diagnosis diagnosis

@@ -7,7 +7,7 @@
   @template.ui.notice(tone = "warn", content = @`
     <strong>${ui.t("frame.incomplete")}</strong>
     @for(String problem : problems.subList(0, Math.min(5, problems.size())))
-      <div>${problem}</div>
+      <div>${ui.reason(problem)}</div>
     @endfor
   `)
 @endif

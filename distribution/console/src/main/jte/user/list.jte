@@ -14,7 +14,7 @@
     @template.ui.problems(ui = ui, problems = view.problems())
     <section class="card">
       @if(view.users().total() == 0)
-        @template.ui.empty(title = ui.t(input.q().isEmpty() ? "user.none" : "frame.noMatch"))
+        @template.ui.empty(title = ui.absent(view.problems(), ui.t(input.q().isEmpty() ? "user.none" : "frame.noMatch")))
       @else
         <div class="table-wrap">
           <table aria-label="${ui.t("nav.users")}">

@@ -1,9 +1,9 @@
 package io.apogeemq.server;
 
-import io.apogeemq.admin.Arguments;
-import io.apogeemq.admin.ClusterConflict;
-import io.apogeemq.admin.Context;
-import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.cli.Arguments;
+import io.apogeemq.admin.cli.ClusterConflict;
+import io.apogeemq.admin.cli.Context;
+import io.apogeemq.admin.operations.UsageProblem;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigResolver;

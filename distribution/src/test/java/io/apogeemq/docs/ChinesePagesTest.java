@@ -31,7 +31,7 @@ class ChinesePagesTest {
     @ValueSource(
             strings = {
                 "../docs/zh",
-                "admin/src/main/resources/io/apogeemq/admin/finding",
+                "admin/src/main/resources/io/apogeemq/admin/diagnosis/finding",
                 "console/src/main/resources/io/apogeemq/console/texts"
             })
     void useOneWordForEachTerm(String folder) throws IOException {

@@ -1,6 +1,6 @@
 package io.apogeemq.docs;
 
-import io.apogeemq.admin.metadata.ApplyKeyRows;
+import io.apogeemq.admin.operations.metadata.ApplyKeyRows;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.common.config.ConfigReference;

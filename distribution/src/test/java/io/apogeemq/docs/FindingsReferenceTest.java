@@ -1,6 +1,6 @@
 package io.apogeemq.docs;
 
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The {@link ReferencePage} of findings has every kind, with the remedy that the tools print. */
 class FindingsReferenceTest {
     private static final ResourceBundle TEXTS =
-            ResourceBundle.getBundle("io.apogeemq.admin.finding.findings", Locale.ROOT);
+            ResourceBundle.getBundle("io.apogeemq.admin.diagnosis.finding.findings", Locale.ROOT);
 
     /** The variant whose remedy the page shows, unless it is the kind's own. */
     private static final Map<Kind, String> USUAL_CASES =

@@ -2,7 +2,7 @@ package io.apogeemq.rules;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -15,8 +15,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.Slow;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +33,8 @@ import org.junit.jupiter.api.Test;
  */
 @Slow
 class ModuleRulesTest {
+    private static final String TOOLS = "io.apogeemq.admin.";
+
     private static JavaClasses ours;
 
     @BeforeAll
@@ -200,7 +205,7 @@ class ModuleRulesTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.apogeemq.broker.access..", "io.apogeemq.admin.metadata..")
+                        "io.apogeemq.broker.access..", "io.apogeemq.admin.*.metadata")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.snakeyaml..")
@@ -274,25 +279,46 @@ class ModuleRulesTest {
     }
 
     @Test
-    void whatTheConsoleSharesWithCommandsKnowsNoCommand() {
-        String[] belowCommands = {
-            "io.apogeemq.console..",
-            "io.apogeemq.admin.operation",
-            "io.apogeemq.admin.output..",
-            "io.apogeemq.admin.doctor",
-            "io.apogeemq.admin.explain",
-            "io.apogeemq.admin.finding",
-            "io.apogeemq.admin.census",
-            "io.apogeemq.admin.lag",
-            "io.apogeemq.admin.fanout"
-        };
+    void theLayersOfTheToolsUseOnlyThoseBelow() {
+        List<String> above =
+                new ArrayList<>(
+                        List.of("io.apogeemq.console..", TOOLS + "cli..", TOOLS + "mqstore.."));
+        for (String layer : List.of("operations", "diagnosis", "cluster", "output")) {
+            forbid(TOOLS + layer + "..", above.toArray(String[]::new));
+            forbid(TOOLS + layer + "..", "org.apache.commons.cli..");
+            above.add(TOOLS + layer + "..");
+        }
+        forbid("io.apogeemq.console..", TOOLS + "cli..", TOOLS + "mqstore..");
+        classes()
+                .that()
+                .resideInAPackage(TOOLS + ".")
+                .should()
+                .resideInAnyPackage(above.toArray(String[]::new))
+                .check(ours);
+    }
+
+    @Test
+    void operationsPrintNothing() {
         noClasses()
                 .that()
-                .resideInAnyPackage(belowCommands)
+                .resideInAnyPackage(
+                        TOOLS + "operations..", TOOLS + "diagnosis..", TOOLS + "cluster..")
                 .should()
-                .dependOnClassesThat(
-                        resideInAPackage("io.apogeemq.admin..")
-                                .and(resideOutsideOfPackages(belowCommands)))
+                .dependOnClassesThat()
+                .belongToAnyOf(PrintStream.class)
+                .check(ours);
+    }
+
+    /** The survey of one group asks its members only what the brokers' answers leave open. */
+    @Test
+    void checksAndMqstoreMakeNoRequests() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(TOOLS + "diagnosis..", TOOLS + "mqstore..")
+                .and()
+                .haveNameNotMatching(".*[.](GroupSurvey|ConsumerExplainer|StoreTables)")
+                .should()
+                .callMethodWhere(target(owner(type(AdminClient.class).or(type(Inspections.class)))))
                 .check(ours);
     }
 

@@ -2,8 +2,8 @@ package io.apogeemq.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.MqAdmin;
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.cli.MqAdmin;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.common.Live;
 import io.apogeemq.store.archive.FolderStore;
 import java.io.ByteArrayOutputStream;

@@ -162,7 +162,7 @@ public final class TimerAdmin {
                     && !(due.isRolled() && DelayStates.hasRecallInLog(message, store))) {
                 long dueMillis = Timers.dueMillis(message);
                 String key = message.property(PropertyKeys.UNIQUE_KEY);
-                String handle = new RecallHandle(target, brokerName, dueMillis + 1, key).text();
+                String handle = RecallHandle.ofTimer(target, brokerName, dueMillis, key).text();
                 found.add(new WaitingTimer(target, key, dueMillis, handle, message.offsetId(), 0));
             }
         }

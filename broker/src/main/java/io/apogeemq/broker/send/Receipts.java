@@ -133,11 +133,10 @@ final class Receipts {
                 new DedupFields(true, places));
     }
 
-    /** RocketMQ rounds the time in a handle down, so it has one millisecond more. */
     private String recallHandle(Send send, long dueMillis, String uniqueKey) {
         return dueMillis == Send.NOW
                 ? ""
-                : new RecallHandle(send.header.topic(), brokerName, dueMillis + 1, uniqueKey)
+                : RecallHandle.ofTimer(send.header.topic(), brokerName, dueMillis, uniqueKey)
                         .text();
     }
 

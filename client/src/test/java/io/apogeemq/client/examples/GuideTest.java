@@ -25,7 +25,7 @@ class GuideTest {
     private static final Path REFERENCE = Path.of("../docs/reference/clients.md");
     private static final Path CLIENT_SETTINGS =
             Path.of(
-                    "../distribution/admin/src/main/java/io/apogeemq/admin/setup/ClientSettings.java");
+                    "../distribution/admin/src/main/java/io/apogeemq/admin/cli/setup/ClientSettings.java");
     private static final Pattern JVM_OPTION = Pattern.compile("-D[\\w.]+=[\\w.]+");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 

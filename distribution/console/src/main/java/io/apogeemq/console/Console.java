@@ -1,8 +1,8 @@
 package io.apogeemq.console;
 
-import io.apogeemq.admin.census.Census;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.explain.StalledGroups;
+import io.apogeemq.admin.cluster.ReplicaSetInventory;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.explain.StalledGroups;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.budget.Account;
@@ -174,7 +174,7 @@ public final class Console implements AutoCloseable {
                                         .credentials(visitors)
                                         .tls(config.tls().client())
                                         .ioThreads(1))
-                .waiting(Census.PATIENCE, notice -> {});
+                .waiting(ReplicaSetInventory.PATIENCE, notice -> {});
     }
 
     private static void declare(Site all, AdminClient admin, Roster roster, Account payer) {
@@ -215,6 +215,7 @@ public final class Console implements AutoCloseable {
         new BrokerPages(all, admin, brokers);
         new SetEdits(all, admin, roster);
         new ServersPage(all, roster.survey());
+        all.doubtAbsence(() -> roster.all().missing());
         new UserPages(all, admin, roster);
         new UserChanges(all, admin, roster);
         MessagingPages.declare(all, admin, roster, groups);

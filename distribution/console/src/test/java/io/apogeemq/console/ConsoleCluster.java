@@ -3,8 +3,8 @@ package io.apogeemq.console;
 import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.MqAdmin;
-import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.cli.MqAdmin;
+import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -132,6 +132,19 @@ public final class ConsoleCluster implements AutoCloseable {
 
     /** The same on the caller's io threads, and so with their TLS. */
     public String startBroker(EventLoops io, String name, String... settings) {
+        String address = launchBroker(io, name, settings);
+        Deadline.awaitServers(
+                () -> admin.cluster().brokerAt(address).isPresent(),
+                () -> "the NameServer does not know " + name);
+        return address;
+    }
+
+    /** Starts a broker that will not get a role. */
+    public void launchBroker(String name, String... settings) {
+        launchBroker(loops, name, settings);
+    }
+
+    private String launchBroker(EventLoops io, String name, String... settings) {
         Map<String, String> all = new LinkedHashMap<>();
         List<String> words =
                 new ArrayList<>(
@@ -154,11 +167,7 @@ public final class ConsoleCluster implements AutoCloseable {
                         StoreFiles.onDisk());
         brokers.put(name, broker);
         broker.start();
-        String address = all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();
-        Deadline.awaitServers(
-                () -> admin.cluster().brokerAt(address).isPresent(),
-                () -> "the NameServer does not know " + name);
-        return address;
+        return all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();
     }
 
     /** Creates a user on every master. */

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.Command;
-import io.apogeemq.admin.MqAdmin;
-import io.apogeemq.admin.all.AllCommands;
+import io.apogeemq.admin.cli.Command;
+import io.apogeemq.admin.cli.MqAdmin;
+import io.apogeemq.admin.cli.all.AllCommands;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;

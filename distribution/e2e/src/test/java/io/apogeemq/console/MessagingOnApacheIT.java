@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.MqAdmin;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.cli.MqAdmin;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.producer.SendReceipt;

@@ -17,7 +17,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.FilterExpression;
 import apache.rocketmq.v2.FilterType;
 import apache.rocketmq.v2.Message;
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.Live;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
-import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;

@@ -4,10 +4,10 @@ import static io.apogeemq.gateway.Stubs.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import apache.rocketmq.v2.MessagingServiceGrpc;
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Verdict;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
@@ -48,7 +48,7 @@ class GatewayRefusalWalkTest {
         gateway = GrpcStart.open(broker, cluster.servers.loops());
         gateway.start().join();
         client = new Stubs(gateway);
-        doctor = new Doctor(new ClusterSurvey(cluster.admin, new Fanout()), Duration.ZERO);
+        doctor = new Doctor(new ClusterWatch(cluster.admin, new Fanout()), Duration.ZERO);
     }
 
     @AfterEach

@@ -35,7 +35,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.apogeemq.admin.operation.MessageSkip;
+import io.apogeemq.admin.operations.group.MessageSkip;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.producer.Producer;

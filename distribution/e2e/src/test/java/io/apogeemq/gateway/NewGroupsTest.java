@@ -11,11 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
@@ -169,7 +169,7 @@ class NewGroupsTest {
     }
 
     private List<Finding> warnings() {
-        return new Doctor(new ClusterSurvey(cluster.admin, new Fanout()), Duration.ZERO)
+        return new Doctor(new ClusterWatch(cluster.admin, new Fanout()), Duration.ZERO)
                 .examine().findings().stream()
                         .filter(it -> it.kind().id().equals("fifo-out-of-order"))
                         .toList();

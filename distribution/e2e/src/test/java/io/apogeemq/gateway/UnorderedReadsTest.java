@@ -2,10 +2,10 @@ package io.apogeemq.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
@@ -103,7 +103,7 @@ class UnorderedReadsTest {
 
     /** The group and the variant of each. */
     private List<String> warnings() {
-        return new Doctor(new ClusterSurvey(cluster.admin, new Fanout()), Duration.ZERO)
+        return new Doctor(new ClusterWatch(cluster.admin, new Fanout()), Duration.ZERO)
                 .examine().findings().stream()
                         .filter(it -> it.kind() == Kind.FIFO_OUT_OF_ORDER)
                         .map(it -> it.about().group() + ":" + it.variant())

@@ -4,8 +4,8 @@ import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.backup.BackupFolder;
-import io.apogeemq.admin.backup.Restore;
+import io.apogeemq.admin.mqstore.restore.Restore;
+import io.apogeemq.admin.operations.backup.BackupFolder;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.file.StoreLayout;

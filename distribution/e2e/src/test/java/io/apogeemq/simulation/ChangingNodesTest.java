@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.node.ClusterPlan;
 import java.util.List;
@@ -66,7 +66,7 @@ class ChangingNodesTest {
                 new NodeScenario.Shape(4, 2, MASTER_FLUSH),
                 it -> {
                     String stale = it.cluster.plan.nameServers();
-                    ClusterSurvey console = it.cluster.survey(stale);
+                    ClusterWatch console = it.cluster.survey(stale);
                     BrokerDirectory.read(console);
 
                     assertTrue(it.machines.remove(1).hasSucceeded());

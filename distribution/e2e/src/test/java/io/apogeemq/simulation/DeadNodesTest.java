@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.console.broker.Broker;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.broker.Node;

@@ -1,9 +1,9 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.simulation.Deployment.Topic;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.setup.PlanEditor;
+import io.apogeemq.admin.cli.setup.PlanEditor;
+import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Zones;

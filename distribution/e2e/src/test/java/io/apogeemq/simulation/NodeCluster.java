@@ -1,12 +1,12 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
@@ -184,8 +184,8 @@ final class NodeCluster implements AutoCloseable {
     }
 
     /** As a tool or a console has it that has just started. */
-    ClusterSurvey survey(String nameServers) {
-        return new ClusterSurvey(terminal(nameServers).admin(), new Fanout(Runnable::run));
+    ClusterWatch survey(String nameServers) {
+        return new ClusterWatch(terminal(nameServers).admin(), new Fanout(Runnable::run));
     }
 
     static List<Finding> worthAttention(Diagnosis diagnosis) {

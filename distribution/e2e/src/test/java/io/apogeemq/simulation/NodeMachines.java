@@ -1,9 +1,9 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.doctor.NodeInventory;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.setup.PlanEditor;
-import io.apogeemq.admin.setup.ReplaceNodeOverClient;
+import io.apogeemq.admin.cli.setup.PlanEditor;
+import io.apogeemq.admin.cli.setup.ReplaceNodeOverClient;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.cluster.NodeInventory;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Finding;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.flush.FlushConfig.FlushMode;

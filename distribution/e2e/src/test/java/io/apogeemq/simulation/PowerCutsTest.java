@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.nio.charset.StandardCharsets;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.common.Quick;
 import io.apogeemq.common.io.AtomicFile;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.simulation.Deployment.Plan;
 import io.apogeemq.simulation.Deployment.Topic;

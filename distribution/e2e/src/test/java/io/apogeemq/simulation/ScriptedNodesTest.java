@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.remoting.protocol.controller.MemberLog;
 import io.apogeemq.remoting.protocol.controller.Undecided;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.crash.SimulatedDisk;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.common.GateOnly;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.apogeemq.simulation;
 import static io.apogeemq.store.flush.FlushConfig.FlushMode.MASTER_FLUSH;
 import static io.apogeemq.store.flush.FlushConfig.FlushMode.SYNC_FLUSH;
 
-import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Finding;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.protocol.controller.SickNode;

@@ -1,7 +1,7 @@
 package io.apogeemq.simulation;
 
-import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.admin.MqAdminOverClient;
+import io.apogeemq.admin.cli.MqAdminOverClient;
+import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.ConnectionsOverCaller;

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
@@ -20,10 +21,12 @@ import io.apogeemq.common.access.Rule;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.namesrv.controller.ControllerServer;
+import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
@@ -267,6 +270,56 @@ class RequestWalkTest {
                                                     showAndChange.get(1), CommandHeader.EMPTY, off))
                                     .code());
                 });
+    }
+
+    @Test
+    void everyChangeIsAuditedWithItsSubjectAndItsOutcome() {
+        try (var log = new CapturedLog(AuditLog.LOGGER)) {
+            for (Server server : List.of(broker, nameServer, controller)) {
+                new TreeMap<>(server.permissions())
+                        .forEach(
+                                (code, permission) -> {
+                                    if (permission.isChange()) {
+                                        createTopic("orders");
+                                        assertAudited(server, code, permission, log);
+                                    }
+                                });
+            }
+        } finally {
+            createTopic("orders");
+        }
+    }
+
+    private static void assertAudited(
+            Server server, int code, Permission permission, CapturedLog log) {
+        int seen = log.lines().size();
+        Answer answer =
+                call(
+                        server,
+                        ROOT,
+                        RemotingCommand.request(code, namingAll(), BODY.getBytes(UTF_8)));
+
+        String outcome =
+                "\"request\":\"%s\",\"result\":\"%s\""
+                        .formatted(RequestCode.nameOf(code), ResponseCode.nameOf(answer.code()));
+        String line =
+                await().alias(outcome)
+                        .pollDelay(Duration.ZERO)
+                        .atMost(PATIENCE)
+                        .until(
+                                () ->
+                                        log.lines().stream()
+                                                .skip(seen)
+                                                .filter(it -> it.contains(outcome))
+                                                .findAny(),
+                                Optional::isPresent)
+                        .orElseThrow();
+        if (answer.code() == ResponseCode.SUCCESS) {
+            assertTrue(
+                    !permission.toString().contains("group") || line.contains("\"group\":\"g"),
+                    line);
+            assertTrue(!permission.toString().contains("topic") || line.contains("orders"), line);
+        }
     }
 
     @Test

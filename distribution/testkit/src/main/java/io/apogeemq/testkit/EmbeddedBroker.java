@@ -2,7 +2,7 @@ package io.apogeemq.testkit;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.admin.metadata.ApplyFile;
+import io.apogeemq.admin.operations.metadata.ApplyFile;
 import io.apogeemq.common.error.MqException;
 import java.nio.file.Path;
 import java.time.Duration;

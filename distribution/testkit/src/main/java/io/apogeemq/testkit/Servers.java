@@ -1,6 +1,6 @@
 package io.apogeemq.testkit;
 
-import io.apogeemq.admin.metadata.ApplyFile;
+import io.apogeemq.admin.operations.metadata.ApplyFile;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;

@@ -274,7 +274,7 @@ public final class Guard implements AutoCloseable {
         if (sender.proof() == Proof.NOT_ASKED || sender.proof() == Proof.TOLERATED) {
             requireAdminAddress(sender, code, permission);
         }
-        boolean isChange = permission.kind() == Kind.CHANGE;
+        boolean isChange = permission.isChange();
         return new Rights(
                 latest, sender, code, permission, isChange ? audit.begin(sender, request) : null);
     }

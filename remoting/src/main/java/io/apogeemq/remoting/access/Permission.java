@@ -230,6 +230,11 @@ public final class Permission {
         }
     }
 
+    /** Whether requests with this permission get a line in the audit log. */
+    public boolean isChange() {
+        return kind == Kind.CHANGE;
+    }
+
     /** Whether {@code adminAddresses} limits some or all requests with this permission. */
     public boolean isAdministrative() {
         return isRestricted() || (exceptional != null && exceptional.permission.isRestricted());

@@ -1,8 +1,8 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.doctor.BrokerState;
-import io.apogeemq.admin.doctor.Membership;
-import io.apogeemq.admin.output.BrokerRow;
+import io.apogeemq.admin.cluster.BrokerRow;
+import io.apogeemq.admin.cluster.BrokerState;
+import io.apogeemq.admin.cluster.Membership;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.remoting.protocol.admin.StatusKeys;

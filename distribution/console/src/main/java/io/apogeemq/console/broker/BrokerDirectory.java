@@ -1,10 +1,10 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.doctor.BrokerState;
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Membership;
-import io.apogeemq.admin.doctor.NodeLayout;
-import io.apogeemq.admin.doctor.ZoneSafety;
+import io.apogeemq.admin.cluster.BrokerState;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Membership;
+import io.apogeemq.admin.cluster.NodeLayout;
+import io.apogeemq.admin.cluster.ZoneSafety;
 import io.apogeemq.node.ClusterPlan;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ public record BrokerDirectory(
         nodes = List.copyOf(nodes);
     }
 
-    public static BrokerDirectory read(ClusterSurvey survey) {
+    public static BrokerDirectory read(ClusterWatch survey) {
         Membership members = survey.members();
         List<BrokerState> states = survey.states(members.listed());
         Map<String, BrokerState> masters = new HashMap<>();

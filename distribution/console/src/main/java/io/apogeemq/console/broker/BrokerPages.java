@@ -1,6 +1,6 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.cluster.Asked;
 import io.apogeemq.admin.output.Secrets;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Cluster;

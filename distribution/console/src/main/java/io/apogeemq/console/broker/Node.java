@@ -1,6 +1,6 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.doctor.NodeLayout;
+import io.apogeemq.admin.cluster.NodeLayout;
 import io.apogeemq.console.api.Doc;
 import java.util.List;
 import java.util.Optional;

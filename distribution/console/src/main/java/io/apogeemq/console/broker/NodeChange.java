@@ -1,8 +1,8 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.doctor.ChangingNodes;
-import io.apogeemq.admin.doctor.NodeLayout;
-import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.cluster.NodeLayout;
+import io.apogeemq.admin.diagnosis.doctor.ChangingNodes;
+import io.apogeemq.admin.diagnosis.finding.Finding;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.PageOnly;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;

@@ -1,10 +1,10 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Quorum;
-import io.apogeemq.admin.doctor.Topology;
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.cluster.ClusterSnapshot;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Quorum;
+import io.apogeemq.admin.cluster.Registry;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.NoInput;
 import io.apogeemq.console.frame.Cached;
@@ -29,15 +29,15 @@ public final class ServersPage {
     /** @param topics empty unless there are lists to compare */
     private record Told(Asked<List<BrokerNode>> brokers, Optional<Set<String>> topics) {}
 
-    public ServersPage(Site site, ClusterSurvey survey) {
-        Cached<Servers> servers = site.cached(FRESH, () -> read(survey.topology()));
+    public ServersPage(Site site, ClusterWatch survey) {
+        Cached<Servers> servers = site.cached(FRESH, () -> read(survey.snapshot()));
         site.texts("servers");
         site.view("/servers", NoInput.class, Servers.class, (call, none) -> servers.get())
                 .page("broker/servers.jte")
                 .api("Show the NameServers and controllers, and where they disagree");
     }
 
-    private static Servers read(Topology found) {
+    private static Servers read(ClusterSnapshot found) {
         Registry registry = found.registry();
         List<Told> told = registry.answers().stream().map(it -> told(it, found)).toList();
         boolean isAnyAsked = found.settings().stream().anyMatch(it -> it.answer().isPresent());
@@ -48,7 +48,7 @@ public final class ServersPage {
                 isAnyAsked ? List.of() : found.settings().stream().map(Asked::problem).toList());
     }
 
-    private static Told told(Asked<List<BrokerNode>> brokers, Topology found) {
+    private static Told told(Asked<List<BrokerNode>> brokers, ClusterSnapshot found) {
         return new Told(
                 brokers,
                 found.topics().stream()
@@ -91,9 +91,9 @@ public final class ServersPage {
         return missing.stream();
     }
 
-    private static List<Servers.Lost> lost(Topology found) {
+    private static List<Servers.Lost> lost(ClusterSnapshot found) {
         long nowMillis = System.currentTimeMillis();
-        return found.lost().values().stream()
+        return found.sets().lost().values().stream()
                 .map(
                         it ->
                                 new Servers.Lost(

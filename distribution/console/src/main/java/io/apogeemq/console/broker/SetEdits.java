@@ -1,8 +1,8 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.IfMissing;
-import io.apogeemq.admin.operation.LossChecks;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.LossChecks;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;

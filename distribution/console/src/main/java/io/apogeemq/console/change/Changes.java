@@ -1,7 +1,7 @@
 package io.apogeemq.console.change;
 
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.UserEdit;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.user.UserEdit;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.ServerUnreachableException;
 import io.apogeemq.client.error.BrokerRefusedException;

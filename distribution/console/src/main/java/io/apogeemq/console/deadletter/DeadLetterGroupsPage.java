@@ -1,7 +1,7 @@
 package io.apogeemq.console.deadletter;
 
-import io.apogeemq.admin.census.VisibleNames;
-import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.cluster.contents.VisibleNames;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Doc;

@@ -1,7 +1,7 @@
 package io.apogeemq.console.deadletter;
 
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.change.Changes;

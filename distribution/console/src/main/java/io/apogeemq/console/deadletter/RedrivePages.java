@@ -1,8 +1,8 @@
 package io.apogeemq.console.deadletter;
 
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.DeadLetterRedrive;
-import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.group.DeadLetterRedrive;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.concurrent.BoundedExecutor;

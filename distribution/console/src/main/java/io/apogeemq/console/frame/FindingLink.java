@@ -1,7 +1,7 @@
 package io.apogeemq.console.frame;
 
-import io.apogeemq.admin.finding.About;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.cluster.About;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

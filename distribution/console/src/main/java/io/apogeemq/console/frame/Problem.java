@@ -1,7 +1,7 @@
 package io.apogeemq.console.frame;
 
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.operation.GroupConflict;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.operations.group.GroupConflict;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;

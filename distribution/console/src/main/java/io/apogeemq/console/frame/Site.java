@@ -2,6 +2,7 @@ package io.apogeemq.console.frame;
 
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
+import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.BoundedExecutor;
@@ -34,8 +35,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All that the console serves to one user, or to all who have not signed in. Its requests have
@@ -55,7 +54,6 @@ public final class Site implements Handler, AutoCloseable {
 
     private static final int PARSED_BYTES_OF_A_BYTE = 12;
 
-    private static final Logger log = LoggerFactory.getLogger(Site.class);
     private static final int REFRESH_THREADS = 4;
     private static final int ROW_BYTES = 256;
     private static final int MANY_ROWS = 2_000;
@@ -63,8 +61,9 @@ public final class Site implements Handler, AutoCloseable {
     private final Function<Request, Visitor> visitors;
     private final String nameServers;
     private final Room room;
-    private final AuditLog audit;
+    private final VisitorAudit audit;
     private final Map<String, Consumer<Call>> guards = new HashMap<>();
+    private Supplier<List<String>> missingSets = List::of;
     private final Routes routes = new Routes();
     private final List<Operation> operations = new ArrayList<>();
     private final Texts texts = new Texts();
@@ -83,11 +82,12 @@ public final class Site implements Handler, AutoCloseable {
     /** A site with nothing but the frame's own files. */
     public Site(
             String nameServers, Room room, AuditLog audit, Function<Request, Visitor> visitors) {
-        this.audit = audit;
+        this.audit = new VisitorAudit(audit);
         this.room = room;
         this.visitors = visitors;
         this.nameServers = nameServers;
         texts("frame");
+        texts("phrase");
         assets.addLibrary("htmx.org", "htmx.min.js");
         assets.addLibrary("uplot", "uPlot.iife.min.js");
         assets.addLibrary("uplot", "uPlot.min.css");
@@ -148,7 +148,7 @@ public final class Site implements Handler, AutoCloseable {
                     } finally {
                         caches.forEach(cached -> cached.amend(same -> same));
                         if (!(given instanceof MayBeDryRun it && it.dryRun())) {
-                            logChange(call, status);
+                            audit.logChange(call, status);
                         }
                     }
                 });
@@ -159,39 +159,14 @@ public final class Site implements Handler, AutoCloseable {
         boolean dryRun();
     }
 
-    private void logChange(Call call, int status) {
-        Request request = call.request();
-        String user = call.visitor().name();
-        log.info(
-                "console action path={} user={} peer={} done={}",
-                request.path(),
-                user,
-                request.peer(),
-                status == 200);
-        if (call.visitor().isSignedIn()) {
-            audit.noteChange(user, call.address(), request.path(), status);
-        }
-    }
-
-    /** Brokers see only the console's address, which all visitors with one user share. */
-    private Response logRead(Call call, String pattern, Response response) {
-        if (call.visitor().isSignedIn()) {
-            call.topicRead(pattern)
-                    .ifPresent(
-                            it ->
-                                    audit.note(
-                                            "read",
-                                            call.visitor().name(),
-                                            call.address(),
-                                            pattern,
-                                            it));
-        }
-        return response;
-    }
-
     /** Declares a check that all pages below a path must pass. */
     public void guard(String prefix, Consumer<Call> check) {
         guards.put(prefix, check);
+    }
+
+    /** Declares why replica sets can't be asked. While any is missing, no page says that something does not exist. */
+    public void doubtAbsence(Supplier<List<String>> reasons) {
+        missingSets = reasons;
     }
 
     /** Declares a step of signing in or out, which every policy allows. */
@@ -218,7 +193,7 @@ public final class Site implements Handler, AutoCloseable {
                 OpenApi.PREFIX + path,
                 false,
                 call ->
-                        logRead(
+                        audit.logRead(
                                         call,
                                         path,
                                         open.apply(call, Inputs.read(input, call.request(), true)))
@@ -296,30 +271,49 @@ public final class Site implements Handler, AutoCloseable {
         routes.add(
                 method,
                 pattern,
-                request -> {
-                    Call call = call(request, request.query().first(Link.DONE).orElse(""));
-                    if (method.equals("GET")) {
-                        requireSmallBody(request);
-                        guards.forEach(
-                                (prefix, check) -> {
-                                    if (pattern.startsWith(prefix)) {
-                                        check.accept(call);
-                                    }
-                                });
-                    } else {
-                        call.policy().requireChange();
-                    }
-                    long bodyBytes = request.body().length;
-                    long bytes =
-                            (bodyBytes > MAX_SMALL_BODY_BYTES
-                                            ? bodyBytes * PARSED_BYTES_OF_A_BYTE
-                                            : 0)
-                                    + (readsMessages ? Room.MESSAGES_BYTES : 0);
-                    Response response = room.with(bytes, request, () -> answer.apply(call));
-                    return readsMessages && method.equals("GET")
-                            ? logRead(call, pattern, response)
-                            : response;
-                });
+                doubting(
+                        request -> {
+                            Call call = call(request, request.query().first(Link.DONE).orElse(""));
+                            if (method.equals("GET")) {
+                                requireSmallBody(request);
+                                guards.forEach(
+                                        (prefix, check) -> {
+                                            if (pattern.startsWith(prefix)) {
+                                                check.accept(call);
+                                            }
+                                        });
+                            } else {
+                                call.policy().requireChange();
+                            }
+                            long bodyBytes = request.body().length;
+                            long bytes =
+                                    (bodyBytes > MAX_SMALL_BODY_BYTES
+                                                    ? bodyBytes * PARSED_BYTES_OF_A_BYTE
+                                                    : 0)
+                                            + (readsMessages ? Room.MESSAGES_BYTES : 0);
+                            Response response = room.with(bytes, request, () -> answer.apply(call));
+                            return readsMessages && method.equals("GET")
+                                    ? audit.logRead(call, pattern, response)
+                                    : response;
+                        }));
+    }
+
+    private Handler doubting(Handler page) {
+        return request -> {
+            try {
+                return page.handle(request);
+            } catch (HttpError | NotFoundException e) {
+                List<String> missing = Problem.status(e) == 404 ? missingSets.get() : List.of();
+                throw missing.isEmpty()
+                        ? e
+                        : new HttpError(
+                                503,
+                                "the answer is not known, because "
+                                        + String.join("; ", missing)
+                                        + ". Without it: "
+                                        + e.getMessage());
+            }
+        };
     }
 
     /** A parsed body takes many times its size, so only a visitor who may change things sends a large one. */
@@ -348,8 +342,11 @@ public final class Site implements Handler, AutoCloseable {
 
     private Response failed(Request request, Problem problem) {
         Call call = call(request, "");
-        return request.path().startsWith("/api/") || call.isFromHtmx()
-                ? Response.problem(problem.status(), problem.detail())
+        if (request.path().startsWith("/api/")) {
+            return Response.problem(problem.status(), problem.detail());
+        }
+        return call.isFromHtmx()
+                ? Response.problem(problem.status(), call.ui().reason(problem.detail()))
                 : call.page(problem.status(), "problem.jte", new NoInput(), problem);
     }
 

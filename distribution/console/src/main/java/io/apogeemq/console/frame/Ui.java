@@ -61,6 +61,16 @@ public final class Ui {
         return decimal(number, 0);
     }
 
+    /** A text which says that there is nothing, or a weaker one if brokers are missing. */
+    public String absent(List<String> problems, String text) {
+        return problems.isEmpty() ? text : t("frame.absentHere");
+    }
+
+    /** The reason of a failure, with the phrases that the console knows in the visitor's language. */
+    public String reason(String english) {
+        return site.texts().translated(language(), english);
+    }
+
     /** What follows a sum over brokers: a plus if some are missing from it. */
     public String orMore(List<String> problems) {
         return problems.isEmpty() ? "" : "+";

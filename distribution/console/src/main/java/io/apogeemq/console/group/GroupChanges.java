@@ -1,10 +1,10 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.GroupDeletion;
-import io.apogeemq.admin.operation.GroupEdit;
-import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.group.GroupDeletion;
+import io.apogeemq.admin.operations.group.GroupEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;

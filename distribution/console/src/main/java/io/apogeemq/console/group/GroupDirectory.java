@@ -1,10 +1,10 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.census.GroupSummaries;
-import io.apogeemq.admin.census.VisibleNames;
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.lag.GroupRoutes;
-import io.apogeemq.admin.lag.RouteGap;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.cluster.GroupRoutes;
+import io.apogeemq.admin.cluster.RouteGap;
+import io.apogeemq.admin.cluster.contents.GroupSummaries;
+import io.apogeemq.admin.cluster.contents.VisibleNames;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.change.Changes;
 import io.apogeemq.console.frame.Cached;

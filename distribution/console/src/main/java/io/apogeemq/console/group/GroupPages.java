@@ -1,8 +1,8 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.explain.ConsumerExplainer;
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.operation.GroupEdit;
+import io.apogeemq.admin.diagnosis.explain.ConsumerExplainer;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.operations.group.GroupEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupRetryPolicy;

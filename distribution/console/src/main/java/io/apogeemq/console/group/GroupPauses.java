@@ -1,8 +1,8 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.GroupPause;
-import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.group.GroupPause;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.change.Changes;

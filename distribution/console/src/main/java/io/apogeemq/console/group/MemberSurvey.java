@@ -1,6 +1,6 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.cluster.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.group.ConsumeType;

@@ -1,10 +1,10 @@
 package io.apogeemq.console.group;
 
-import static io.apogeemq.admin.operation.GroupReset.ALL_QUEUES;
-import static io.apogeemq.admin.operation.GroupReset.NO_OFFSET;
-import static io.apogeemq.admin.operation.GroupReset.TO_THE_END;
+import static io.apogeemq.admin.operations.group.GroupReset.ALL_QUEUES;
+import static io.apogeemq.admin.operations.group.GroupReset.NO_OFFSET;
+import static io.apogeemq.admin.operations.group.GroupReset.TO_THE_END;
 
-import io.apogeemq.admin.operation.GroupReset;
+import io.apogeemq.admin.operations.group.GroupReset;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;

@@ -1,6 +1,6 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.operation.GroupReset;
+import io.apogeemq.admin.operations.group.GroupReset;
 import io.apogeemq.admin.output.TypedTime;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;

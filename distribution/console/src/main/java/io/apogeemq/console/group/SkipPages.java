@@ -1,7 +1,7 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.operation.MessageSkip;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.operations.group.MessageSkip;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.console.api.Doc;

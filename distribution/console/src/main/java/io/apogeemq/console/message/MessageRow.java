@@ -105,11 +105,8 @@ public record MessageRow(
                 .filter(it -> topic.equals(TopicName.TIMER_WHEEL))
                 .map(
                         it ->
-                                new RecallHandle(
-                                                addressedTopic,
-                                                brokerName,
-                                                it.dueMillis() + 1,
-                                                msgId)
+                                RecallHandle.ofTimer(
+                                                addressedTopic, brokerName, it.dueMillis(), msgId)
                                         .text())
                 .findAny();
     }

@@ -1,6 +1,6 @@
 package io.apogeemq.console.message;
 
-import io.apogeemq.admin.finding.ShellWords;
+import io.apogeemq.admin.diagnosis.finding.ShellWords;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;

@@ -1,9 +1,9 @@
 package io.apogeemq.console.overview;
 
-import io.apogeemq.admin.census.GroupSummaries;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.doctor.ZoneSafety;
-import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.cluster.ZoneSafety;
+import io.apogeemq.admin.cluster.contents.GroupSummaries;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.NoInput;

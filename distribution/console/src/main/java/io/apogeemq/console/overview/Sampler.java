@@ -1,6 +1,6 @@
 package io.apogeemq.console.overview;
 
-import io.apogeemq.admin.census.GroupSummaries;
+import io.apogeemq.admin.cluster.contents.GroupSummaries;
 import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.console.broker.Broker;
 import io.apogeemq.console.broker.BrokerDirectory;

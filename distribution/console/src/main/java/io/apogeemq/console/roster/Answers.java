@@ -1,6 +1,6 @@
 package io.apogeemq.console.roster;
 
-import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.cluster.Asked;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.http.HttpError;

@@ -1,9 +1,9 @@
 package io.apogeemq.console.roster;
 
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.http.HttpError;
@@ -132,9 +132,5 @@ public final class Lineup {
     /** Asks only some, and misses the same. */
     public Lineup where(Predicate<BrokerNode> isWanted) {
         return new Lineup(fanout, members.stream().filter(isWanted).toList(), absent, frozen);
-    }
-
-    List<String> left() {
-        return List.copyOf(absent.values());
     }
 }

@@ -1,14 +1,12 @@
 package io.apogeemq.console.roster;
 
-import io.apogeemq.admin.census.Census;
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Membership;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.cluster.Membership;
+import io.apogeemq.admin.cluster.Registry;
+import io.apogeemq.admin.cluster.ReplicaSetInventory;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.NotFoundException;
-import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Chooses from the {@link ClusterSurvey} the brokers that a page asks.
+ * Chooses from the {@link ClusterWatch} the brokers that a page asks.
  *
  * <p>Threads: safe for any thread.
  */
@@ -31,21 +29,21 @@ public final class Roster {
     /** For so long pages name the sets that a change has missed, and offer to go on without them. */
     private static final Duration MEMORY = Duration.ofMinutes(10);
 
-    /** The names of the sets that a {@link Census} has missed, and of the retired ones. */
+    /** The names of the sets that a {@link ReplicaSetInventory} has missed, and of the retired ones. */
     private record Count(List<String> missing, Set<String> retired, long atNanos) {}
 
     private final AdminClient admin;
     private final Fanout fanout;
-    private final ClusterSurvey survey;
+    private final ClusterWatch survey;
     private volatile Count latest = new Count(List.of(), Set.of(), 0);
 
     public Roster(AdminClient admin, Fanout fanout) {
         this.admin = admin;
         this.fanout = fanout;
-        this.survey = new ClusterSurvey(admin, fanout);
+        this.survey = new ClusterWatch(admin, fanout);
     }
 
-    public ClusterSurvey survey() {
+    public ClusterWatch survey() {
         return survey;
     }
 
@@ -61,18 +59,21 @@ public final class Roster {
 
     /** Call before a change. It finds the replica sets that left before this console saw them, and waits briefly for missing ones. */
     public void recount(boolean isPartAccepted) {
-        Census census =
-                Census.await(admin, fanout, isPartAccepted ? Duration.ZERO : PATIENCE, all -> all);
-        admin.followMasters(census.present());
-        List<String> missing = census.missing().stream().map(Census.Missing::name).toList();
-        latest = new Count(missing, census.retired(), admin.connections().clock().nanoTime());
+        ReplicaSetInventory inventory =
+                ReplicaSetInventory.await(
+                        admin, fanout, isPartAccepted ? Duration.ZERO : PATIENCE, all -> all);
+        admin.followMasters(inventory.present());
+        survey.forgetLosses();
+        List<String> missing =
+                inventory.missing().stream().map(ReplicaSetInventory.Missing::name).toList();
+        latest = new Count(missing, inventory.retired(), admin.connections().clock().nanoTime());
     }
 
     /** The master of each broker name, or else its first slave. */
     public Lineup all() {
         Membership members = survey.members();
         Count count = latest;
-        Set<String> left = new HashSet<>();
+        Set<String> left = new HashSet<>(survey.down());
         members.departed().forEach(it -> left.add(it.node().brokerName()));
         if (admin.connections().clock().nanoTime() - count.atNanos < MEMORY.toNanos()) {
             left.addAll(count.missing);
@@ -91,22 +92,10 @@ public final class Roster {
      */
     public Lineup of(String topic) {
         Lineup all = all();
-        try {
-            Set<String> names =
-                    admin.topics().route(topic).brokerDatas().stream()
-                            .map(BrokerData::brokerName)
-                            .collect(Collectors.toSet());
-            return all.where(broker -> names.contains(broker.brokerName()));
-        } catch (NotFoundException e) {
-            if (all.left().isEmpty()) {
-                throw e;
-            }
-            throw new HttpError(
-                    404,
-                    "no registered broker has topic '"
-                            + topic
-                            + "', but "
-                            + String.join("; ", all.left()));
-        }
+        Set<String> names =
+                admin.topics().route(topic).brokerDatas().stream()
+                        .map(BrokerData::brokerName)
+                        .collect(Collectors.toSet());
+        return all.where(broker -> names.contains(broker.brokerName()));
     }
 }

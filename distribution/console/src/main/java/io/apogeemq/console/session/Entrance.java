@@ -1,6 +1,6 @@
 package io.apogeemq.console.session;
 
-import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.IpAddress;

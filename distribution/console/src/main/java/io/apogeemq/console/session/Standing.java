@@ -1,7 +1,7 @@
 package io.apogeemq.console.session;
 
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.cluster.Asked;
+import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;

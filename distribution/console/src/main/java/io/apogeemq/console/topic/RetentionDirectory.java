@@ -1,6 +1,6 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.census.TopicRetentions;
+import io.apogeemq.admin.cluster.contents.TopicRetentions;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.roster.Roster;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.census.SystemTopics;
-import io.apogeemq.admin.operation.Change;
-import io.apogeemq.admin.operation.IfMissing;
-import io.apogeemq.admin.operation.Placement;
-import io.apogeemq.admin.operation.TopicDeletion;
-import io.apogeemq.admin.operation.TopicDeletionPlan;
+import io.apogeemq.admin.cluster.contents.SystemTopics;
+import io.apogeemq.admin.operations.Change;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.topic.Placement;
+import io.apogeemq.admin.operations.topic.TopicDeletion;
+import io.apogeemq.admin.operations.topic.TopicDeletionPlan;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.QueuePermission;

@@ -1,6 +1,6 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.census.SystemTopics;
+import io.apogeemq.admin.cluster.contents.SystemTopics;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.TopicName;

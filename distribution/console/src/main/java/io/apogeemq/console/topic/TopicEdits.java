@@ -1,8 +1,8 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.operation.IfMissing;
-import io.apogeemq.admin.operation.Placement;
-import io.apogeemq.admin.operation.TopicEdit;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.topic.Placement;
+import io.apogeemq.admin.operations.topic.TopicEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;

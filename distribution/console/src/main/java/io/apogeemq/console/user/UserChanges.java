@@ -1,8 +1,8 @@
 package io.apogeemq.console.user;
 
-import io.apogeemq.admin.operation.IfMissing;
-import io.apogeemq.admin.operation.OldPasswordUse;
-import io.apogeemq.admin.operation.UserEdit;
+import io.apogeemq.admin.operations.IfMissing;
+import io.apogeemq.admin.operations.user.OldPasswordUse;
+import io.apogeemq.admin.operations.user.UserEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.AddressSet;
@@ -129,6 +129,7 @@ public final class UserChanges {
         Link page = pageOf(wanted.user());
         return wanted.user().equals(call.visitor().name())
                         && !wanted.password().password().isEmpty()
+                        && done.problems().isEmpty()
                 ? Link.to("sign-in").with("changed", true).with("next", page.url())
                 : done.at(page, "saved");
     }

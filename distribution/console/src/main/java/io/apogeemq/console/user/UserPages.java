@@ -1,7 +1,7 @@
 package io.apogeemq.console.user;
 
-import io.apogeemq.admin.operation.BrokerUsers;
-import io.apogeemq.admin.operation.OldPasswordUse;
+import io.apogeemq.admin.cluster.BrokerUsers;
+import io.apogeemq.admin.operations.user.OldPasswordUse;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.access.Action;

@@ -2,7 +2,7 @@ package io.apogeemq.console.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.output.BrokerRow;
+import io.apogeemq.admin.cluster.BrokerRow;
 import io.apogeemq.client.admin.BrokerNode;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

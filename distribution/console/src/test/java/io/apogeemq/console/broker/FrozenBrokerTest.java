@@ -2,7 +2,7 @@ package io.apogeemq.console.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.Live;

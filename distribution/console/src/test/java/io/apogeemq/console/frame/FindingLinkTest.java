@@ -3,8 +3,8 @@ package io.apogeemq.console.frame;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.About;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.cluster.About;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.console.ConsoleCluster;

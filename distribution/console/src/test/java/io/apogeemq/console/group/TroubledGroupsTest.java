@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.explain.ConsumerExplainer;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.diagnosis.explain.ConsumerExplainer;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.GateOnly;

@@ -5,7 +5,7 @@ import static io.apogeemq.console.Traffic.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.MqAdmin;
+import io.apogeemq.admin.cli.MqAdmin;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;

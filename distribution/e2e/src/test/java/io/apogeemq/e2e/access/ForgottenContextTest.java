@@ -1,6 +1,6 @@
 package io.apogeemq.e2e.access;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.tls.TestAuthority;

@@ -2,7 +2,7 @@ package io.apogeemq.e2e.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;

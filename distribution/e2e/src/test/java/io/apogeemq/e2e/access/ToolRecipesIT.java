@@ -2,7 +2,7 @@ package io.apogeemq.e2e.access;
 
 import static io.apogeemq.e2e.access.Settings.ADMIN;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Peer;

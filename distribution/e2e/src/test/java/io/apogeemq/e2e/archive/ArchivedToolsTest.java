@@ -3,7 +3,7 @@ package io.apogeemq.e2e.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.common.GateOnly;

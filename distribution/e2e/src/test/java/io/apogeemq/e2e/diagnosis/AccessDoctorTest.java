@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Unchecked;
-import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.cluster.Unknown;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Verdict;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -171,8 +171,7 @@ class AccessDoctorTest {
                                                 .allMatch(
                                                         gap ->
                                                                 gap.reason()
-                                                                        == Unchecked.Reason
-                                                                                .NOT_ALLOWED));
+                                                                        == Unknown.NOT_ALLOWED));
 
                 assertEquals(Verdict.INCOMPLETE, diagnosis.verdict());
                 assertEquals(List.of(), diagnosis.findings());

@@ -4,11 +4,12 @@ import static io.apogeemq.e2e.diagnosis.Patient.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Unchecked;
-import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.admin.cluster.Unknown;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Unchecked;
+import io.apogeemq.admin.diagnosis.finding.Verdict;
 import io.apogeemq.client.consumer.PushConsumer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +48,7 @@ public final class ApacheClusterChecks {
                                         && it.unchecked().stream()
                                                 .map(Unchecked::reason)
                                                 .toList()
-                                                .equals(List.of(Unchecked.Reason.NOT_SUPPORTED)));
+                                                .equals(List.of(Unknown.NOT_SUPPORTED)));
 
         assertEquals(
                 List.of(

@@ -4,10 +4,10 @@ import static io.apogeemq.e2e.diagnosis.Patient.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.finding.Fact;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.admin.diagnosis.finding.Fact;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Verdict;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;

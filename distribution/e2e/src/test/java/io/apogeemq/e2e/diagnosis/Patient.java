@@ -3,12 +3,12 @@ package io.apogeemq.e2e.diagnosis;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.explain.ConsumerExplainer;
-import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.explain.ConsumerExplainer;
+import io.apogeemq.admin.diagnosis.finding.Diagnosis;
+import io.apogeemq.admin.diagnosis.finding.Finding;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.FilterExpression;

@@ -1,9 +1,9 @@
 package io.apogeemq.e2e.diagnosis;
 
-import static io.apogeemq.admin.finding.Kind.FILTER_MATCHES_NOTHING;
+import static io.apogeemq.admin.diagnosis.finding.Kind.FILTER_MATCHES_NOTHING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.e2e.replication.BrokerGroup;

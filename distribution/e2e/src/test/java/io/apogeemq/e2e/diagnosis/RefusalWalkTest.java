@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.doctor.ClusterSurvey;
-import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.admin.cluster.ClusterWatch;
+import io.apogeemq.admin.cluster.Fanout;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.finding.Kind;
+import io.apogeemq.admin.diagnosis.finding.Verdict;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
@@ -321,7 +321,7 @@ class RefusalWalkTest {
     }
 
     private Doctor impatientDoctor() {
-        return new Doctor(new ClusterSurvey(patient.admin(), new Fanout()), Duration.ZERO);
+        return new Doctor(new ClusterWatch(patient.admin(), new Fanout()), Duration.ZERO);
     }
 
     private static String said(Doctor doctor) {

@@ -3,7 +3,7 @@ package io.apogeemq.e2e.failover;
 import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.ControllerServer;

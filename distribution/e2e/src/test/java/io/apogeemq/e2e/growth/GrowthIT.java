@@ -4,7 +4,7 @@ import static io.apogeemq.e2e.PeerProcess.number;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;

@@ -2,7 +2,7 @@ package io.apogeemq.e2e.languages;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;

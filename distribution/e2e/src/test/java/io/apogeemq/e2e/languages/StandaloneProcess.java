@@ -1,6 +1,6 @@
 package io.apogeemq.e2e.languages;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.apogeemq.admin.MqAdmin;
+import io.apogeemq.admin.cli.MqAdmin;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;

@@ -3,8 +3,8 @@ package io.apogeemq.e2e.monitoring;
 import static io.apogeemq.console.ConsoleCluster.ROOT;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleConfig;

@@ -2,7 +2,7 @@ package io.apogeemq.e2e.replication;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.consumer.ConsumeResult;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;

@@ -3,7 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.Live;
 import io.apogeemq.store.file.StoreLayout;

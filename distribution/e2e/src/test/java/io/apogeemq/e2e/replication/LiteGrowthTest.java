@@ -3,7 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;

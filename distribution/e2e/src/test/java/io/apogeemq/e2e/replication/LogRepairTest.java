@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;

@@ -3,8 +3,8 @@ package io.apogeemq.e2e.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;

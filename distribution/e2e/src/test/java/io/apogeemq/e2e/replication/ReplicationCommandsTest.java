@@ -1,11 +1,11 @@
 package io.apogeemq.e2e.replication;
 
-import static io.apogeemq.admin.CommandLineRun.assertDone;
-import static io.apogeemq.admin.CommandLineRun.json;
+import static io.apogeemq.admin.cli.CommandLineRun.assertDone;
+import static io.apogeemq.admin.cli.CommandLineRun.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.Salvage;
 import io.apogeemq.client.error.BrokerRefusedException;

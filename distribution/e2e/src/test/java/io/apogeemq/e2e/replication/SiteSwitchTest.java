@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;

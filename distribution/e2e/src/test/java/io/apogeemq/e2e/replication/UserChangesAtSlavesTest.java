@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;

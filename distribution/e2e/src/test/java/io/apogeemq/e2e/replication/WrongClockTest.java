@@ -3,7 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.mqstore.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;

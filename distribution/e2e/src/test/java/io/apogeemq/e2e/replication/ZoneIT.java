@@ -3,7 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.e2e.ApacheRelease;
 import io.apogeemq.e2e.Deadline;

@@ -1,6 +1,6 @@
 package io.apogeemq.e2e.scale;
 
-import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.cli.CommandLineRun;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.producer.Producer;

@@ -3,7 +3,7 @@ package io.apogeemq.e2e.scale;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.MqAdmin;
+import io.apogeemq.admin.cli.MqAdmin;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.message.Message;

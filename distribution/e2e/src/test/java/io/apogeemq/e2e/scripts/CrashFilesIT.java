@@ -79,7 +79,7 @@ class CrashFilesIT {
                 """
                 . "$0"; cd "$APOGEE_STATE_DIR"
                 df() { echo Capacity; echo 'disk 9 5 4 %d%% /'; }
-                run_java %s 16m 16m io.apogeemq.admin.MqAdmin
+                run_java %s 16m 16m io.apogeemq.admin.cli.MqAdmin
                 """
                         .formatted(percentUsed, program);
         String dies = "-Xshare:off -XX:MaxMetaspaceSize=5m -XX:+CrashOnOutOfMemoryError";

@@ -1,6 +1,6 @@
 package io.apogeemq.e2e.sdk;
 
-import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.diagnosis.doctor.Doctor;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;

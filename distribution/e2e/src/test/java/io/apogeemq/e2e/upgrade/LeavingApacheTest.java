@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.admin.ScriptedNameServer;
+import io.apogeemq.admin.cli.CommandLineRun;
+import io.apogeemq.admin.cli.ScriptedNameServer;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;

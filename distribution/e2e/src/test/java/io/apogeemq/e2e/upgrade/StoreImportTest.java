@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.dledger.StoppedMember;
-import io.apogeemq.admin.dledger.StoreImport;
-import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.admin.mqstore.MqStore;
+import io.apogeemq.admin.mqstore.dledger.StoppedMember;
+import io.apogeemq.admin.mqstore.dledger.StoreImport;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;

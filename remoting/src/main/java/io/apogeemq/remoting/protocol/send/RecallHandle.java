@@ -28,6 +28,12 @@ public record RecallHandle(String topic, String brokerName, long dueMillis, Stri
         Objects.requireNonNull(uniqueKey, "uniqueKey");
     }
 
+    /** The handle of a stored timer. RocketMQ rounds the time in a handle down, so it has one millisecond more. */
+    public static RecallHandle ofTimer(
+            String topic, String brokerName, long dueMillis, String uniqueKey) {
+        return new RecallHandle(topic, brokerName, dueMillis + 1, uniqueKey);
+    }
+
     /** Parses the text; empty if it is not a handle. */
     public static Optional<RecallHandle> parse(String text) {
         try {

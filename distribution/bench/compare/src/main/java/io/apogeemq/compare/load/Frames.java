@@ -2,7 +2,7 @@ package io.apogeemq.compare.load;
 
 import com.alibaba.fastjson2.JSON;
 import com.alibaba.fastjson2.JSONObject;
-import io.apogeemq.admin.MqAdmin;
+import io.apogeemq.admin.cli.MqAdmin;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.compare.client.Topic;
 import io.apogeemq.compare.method.Figure;

@@ -1,7 +1,7 @@
 package io.apogeemq.compare.load;
 
-import io.apogeemq.admin.bench.CpuReading;
-import io.apogeemq.admin.bench.ProcessCpu;
+import io.apogeemq.admin.cli.bench.CpuReading;
+import io.apogeemq.admin.cli.bench.ProcessCpu;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.apogeemq.compare.servers;
 
-import io.apogeemq.admin.bench.ProcessCpu;
+import io.apogeemq.admin.cli.bench.ProcessCpu;
 import io.apogeemq.compare.method.Figure;
 import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.method.Sample;

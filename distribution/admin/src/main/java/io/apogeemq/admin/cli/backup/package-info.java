@@ -1,0 +1,2 @@
+/** The command {@code backup}. */
+package io.apogeemq.admin.cli.backup;

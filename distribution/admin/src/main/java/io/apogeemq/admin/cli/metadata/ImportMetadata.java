@@ -1,0 +1,95 @@
+package io.apogeemq.admin.cli.metadata;
+
+import io.apogeemq.admin.cli.Command;
+import io.apogeemq.admin.cli.Invocation;
+import io.apogeemq.admin.cli.OptionTexts;
+import io.apogeemq.admin.cli.Subject;
+import io.apogeemq.admin.cli.Targets;
+import io.apogeemq.admin.operations.metadata.ImportPlan;
+import io.apogeemq.admin.operations.metadata.Metadata;
+import io.apogeemq.admin.operations.metadata.MetadataFile;
+import io.apogeemq.admin.operations.topic.TopicSpread;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Applies a file of exportMetadata to a cluster or broker, as {@link ImportPlan} decides. Nothing is
+ * changed unless the whole file is valid and all masters answer.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+public final class ImportMetadata {
+    private ImportMetadata() {}
+
+    public static Command command() {
+        return Command.named("importMetadata", Subject.METADATA)
+                .needsNamedTarget() // it could spread an ordered topic
+                .destructive()
+                .purpose("create or update the topics and groups, or the users, of an export")
+                .with(OptionTexts.brokerOrCluster())
+                .required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's")
+                .flag(null, "dryRun", "only show what would change")
+                .flag(
+                        null,
+                        "dropUnconsumed",
+                        "shorten retentions although unconsumed messages expire")
+                .examples(
+                        "-c DefaultCluster -f export/metadata.json --dryRun",
+                        "-c DefaultCluster -f export/metadata.json")
+                .runs(ImportMetadata::run);
+    }
+
+    private static void run(Invocation call) {
+        var file = new MetadataFile(call.arguments().require("filename"), call::warn);
+        Optional<UsersFile> users = file.users();
+        if (users.isPresent()) {
+            users.get().importTo(call);
+            return;
+        }
+        Metadata wanted = file.export();
+        Targets targets = Targets.of(call);
+        Map<String, Metadata> present = new LinkedHashMap<>();
+        for (String address : targets.addresses()) {
+            present.put(address, Metadata.of(call.admin(), address));
+        }
+        var plan = new ImportPlan(wanted, present);
+        TopicSpread spread = plan.letGroupsFollowTopics(call.admin(), call.hasNameServers());
+        plan.notes().forEach(call::warn);
+        boolean isDryRun = call.arguments().has("dryRun");
+        boolean drops = call.arguments().has("dropUnconsumed");
+        if (!drops) {
+            targets.addresses().forEach(it -> plan.of(it).requireHarmless(call.admin(), it));
+        }
+        Set<String> reached = new HashSet<>();
+        targets.each(
+                address -> {
+                    if (!isDryRun) {
+                        spread.bringTo(address, call::warn);
+                        plan.of(address).applyTo(call.admin(), address, Integer.MAX_VALUE, drops);
+                    }
+                    reached.add(address);
+                });
+        List<ImportPlan.Change> changes =
+                plan.changes().stream().filter(it -> reached.contains(it.broker())).toList();
+        if (!call.isJson()) {
+            ChangeTable.print(call.out(), changes, targets.addresses());
+        }
+        targets.finish(
+                call,
+                json ->
+                        json.objects("changes", changes)
+                                .member("dryRun", isDryRun)
+                                .strings("notes", plan.notes()));
+        call.line(
+                changes.isEmpty()
+                        ? "nothing to change"
+                        : isDryRun
+                                ? "dry run, nothing was changed; changes: "
+                                        + ChangeTable.count(changes)
+                                : "import success; changes: " + ChangeTable.count(changes));
+    }
+}

@@ -1,0 +1,2 @@
+/** The command {@code salvage}. */
+package io.apogeemq.admin.cli.salvage;

@@ -1,9 +1,0 @@
-package io.apogeemq.admin.doctor;
-
-import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.remoting.protocol.replica.HaStatus;
-import java.util.Optional;
-
-/** What one broker is doing at the moment. Immutable. */
-public record BrokerState(BrokerNode node, Asked<StatusRows> status, Optional<HaStatus> slaves) {}

@@ -1,0 +1,2 @@
+/** Changes, resets and deletes groups, and redrives their dead letters. */
+package io.apogeemq.admin.operations.group;

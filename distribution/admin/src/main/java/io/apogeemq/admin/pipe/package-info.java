@@ -1,7 +1,0 @@
-/**
- * The commands that connect a topic to a pipe of the shell: {@code produce} and {@code consume}.
- *
- * <p>Doors: {@link io.apogeemq.admin.pipe.ProduceCommand} and {@link io.apogeemq.admin.pipe.ConsumeCommand}.
- * Everything runs on the main thread.
- */
-package io.apogeemq.admin.pipe;

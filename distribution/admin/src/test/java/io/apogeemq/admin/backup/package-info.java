@@ -1,2 +1,0 @@
-/** Tests of taking backups, and of their folder. */
-package io.apogeemq.admin.backup;

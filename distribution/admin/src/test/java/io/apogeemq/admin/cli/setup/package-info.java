@@ -1,0 +1,2 @@
+/** Tests of setting up a cluster. */
+package io.apogeemq.admin.cli.setup;

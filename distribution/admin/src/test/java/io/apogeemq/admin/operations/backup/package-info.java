@@ -1,0 +1,2 @@
+/** Tests of taking backups, and of their folder. */
+package io.apogeemq.admin.operations.backup;

@@ -1,2 +1,0 @@
-/** Tests of setting up a cluster. */
-package io.apogeemq.admin.setup;

@@ -1,2 +1,0 @@
-/** Tests of mqstore. */
-package io.apogeemq.admin.store;
