@@ -69,7 +69,7 @@
   @endif
   <section class="card" id="queues" data-live="3">
     @if(page.total() == 0)
-      @template.ui.empty(title = ui.t("group.noOffsets"))
+      @template.ui.empty(title = ui.absent(view.problems(), ui.t("group.noOffsets")))
     @else
       @if(row.state() == GroupRow.State.BROADCASTING)
         <p class="muted">${ui.t("group.broadcasting")}</p>

@@ -41,7 +41,7 @@
       @elseif(input.isFiltered() || !input.before().isEmpty())
         @template.ui.empty(title = ui.absent(found.problems(), ui.t("message.noMatch")))
       @else
-        @template.ui.empty(title = ui.t("message.none"))
+        @template.ui.empty(title = ui.absent(found.problems(), ui.t("message.none")))
       @endif
       @template.message.more(ui = ui, shown = found.messages().size(), scanned = found.scanned(), next = found.next(), reach = !input.isFiltered() ? "" : found.readBackTo().map(it -> ui.t("message.readBackTo", ui.time(it))).orElse(found.problems().isEmpty() ? ui.t("message.readAll") : ""))
     </section>

@@ -1,13 +1,20 @@
 package io.apogeemq.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.cli.Command;
 import io.apogeemq.admin.cli.ImpatientMqAdmin;
 import io.apogeemq.admin.cli.all.AllCommands;
+import io.apogeemq.admin.cluster.About;
+import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.console.frame.FindingLink;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.ByteArrayOutputStream;
@@ -71,7 +78,8 @@ liteTopicStatus -t shared -l none
 migrateCheck -c DefaultCluster
 printMsg -t shared | only-on-b
 producerConnection -g shop -t shared
-queryMsgByKey -t shared -k only-on-b | MESSAGE_ID
+queryMsgById -t shared -i MESSAGE_ID | only-on-b
+                    queryMsgByKey -t shared -k only-on-b | MESSAGE_ID
 queryMsgByUniqueKey -t shared -i MESSAGE_ID | only-on-b
 queryMsgTraceById --topic shared -k only-on-b | MESSAGE_ID
 quotaList -c DefaultCluster
@@ -172,7 +180,7 @@ transactionList -c DefaultCluster
     /** A sentence that begins like this claims an absence, unless it is one of the {@link #TRUE_CLAIMS}. */
     private static final Pattern CLAIM =
             Pattern.compile(
-                    "(?m)(^|>) *((No|Nothing|There (is|are) no|Every|All is) [^<\\n]*|Healthy)");
+                    "(?m)(^|>) *((No|Nothing|There (is|are) no|Every|All is|This \\w+ has no\\w*) [^<\\n]*|Healthy)");
 
     /** They tell of the fault itself, of one broker that has answered, or of members, which connect to all brokers. */
     private static final Pattern TRUE_CLAIMS =
@@ -249,6 +257,60 @@ transactionList -c DefaultCluster
         stopTheSet();
 
         walk(ConsoleCluster.ROOT, Optional.empty());
+    }
+
+    @Test
+    void aTeamIsNotToldThatAllIsWell() {
+        Credentials team =
+                cluster.createUser(
+                        "team", Rule.allow(Resource.parse("Topic:shared"), Action.values()));
+        assertEquals(0, run("doctor", team).status);
+        stopTheSet();
+
+        Answer answer = run("doctor", team);
+
+        assertEquals(3, answer.status, answer::toString);
+        assertTrue(answer.text.contains("broker-b"), answer::toString);
+    }
+
+    @Test
+    void ourOwnListsFailUntilTheSetIsRetired() {
+        stopTheSet();
+        Http api = new Http(cluster.console().url() + "/api/v1").as(ConsoleCluster.ROOT);
+        assertEquals(1, run("dlqList", ConsoleCluster.ROOT).status);
+        assertEquals(0, run("topicList", ConsoleCluster.ROOT).status);
+        assertEquals(503, api.get("/topics/remote").statusCode());
+        String page =
+                cluster.http().signedIn(ConsoleCluster.ROOT).get("/topics/remote?lang=zh").body();
+        assertTrue(
+                page.contains("无法确定结果，因为 Broker“broker-b”已离开集群"),
+                page.replaceAll("(?s).*<main", ""));
+
+        assertEquals(0, run("wipeWritePerm -b broker-b", ConsoleCluster.ROOT).status);
+
+        assertEquals(0, run("dlqList", ConsoleCluster.ROOT).status);
+        api.json("/groups", "group=fresh"); // a change counts the sets at once
+        assertEquals(404, api.get("/topics/remote").statusCode());
+    }
+
+    @Test
+    void noFindingLeadsAnOnlookerToARefusal() {
+        Http pages =
+                cluster.http()
+                        .signedIn(
+                                cluster.createUser(
+                                        "onlooker",
+                                        Rule.allow(
+                                                Resource.parse("Cluster:DefaultCluster"),
+                                                Action.GET)));
+        var about = new About("billing", "shared", "broker-b", remote);
+
+        Stream.of(Kind.values())
+                .flatMap(it -> FindingLink.of(it, about).stream())
+                .filter(it -> !it.list().equals("users")) // only super users get those
+                .map(it -> it.forOnlooker().url())
+                .distinct()
+                .forEach(it -> assertEquals(200, pages.get(it).statusCode(), it));
     }
 
     @Test

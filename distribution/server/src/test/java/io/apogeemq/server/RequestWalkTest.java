@@ -314,7 +314,8 @@ class RequestWalkTest {
                                                 .findAny(),
                                 Optional::isPresent)
                         .orElseThrow();
-        if (answer.code() == ResponseCode.SUCCESS) {
+        // The body has no setting, so PUT_SETTINGS concerns nothing.
+        if (answer.code() == ResponseCode.SUCCESS && code != RequestCode.PUT_SETTINGS) {
             assertTrue(
                     !permission.toString().contains("group") || line.contains("\"group\":\"g"),
                     line);

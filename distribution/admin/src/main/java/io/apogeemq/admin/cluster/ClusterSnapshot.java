@@ -90,8 +90,8 @@ public final class ClusterSnapshot {
         return new ClusterWatch(admin, fanout).snapshot();
     }
 
-    /** Asks the NameServers a second time if they disagree. Call before anything is read. */
-    public ClusterSnapshot settled() {
+    /** Fetches all facts now, for checks that compare them. It asks NameServers that disagree a second time. Call before anything is read. */
+    public ClusterSnapshot whole() {
         var first = topicsAt(listed());
         if (differ(listed().answers()) || differ(first)) {
             admin.connections().clock().awaitEnd(new CompletableFuture<>(), SETTLING_TIME);
@@ -103,6 +103,15 @@ public final class ClusterSnapshot {
             first = withoutRecentChanges(first, topicsAt(listed()));
         }
         topics.value = first;
+        Stream.<Runnable>of(
+                        this::controllers,
+                        this::closedTopics,
+                        this::closedClusters,
+                        this::vitals,
+                        this::contacts,
+                        this::users,
+                        this::administrators)
+                .forEach(Runnable::run);
         return this;
     }
 
@@ -161,7 +170,8 @@ public final class ClusterSnapshot {
         return closedClusters.get(() -> new ClosedClusterSurvey(inspections).gather(registry()));
     }
 
-    private Registry listed() {
+    /** The registry with the nodes that were removed. It takes only one question to each NameServer. */
+    public Registry listed() {
         return listed.get(
                 () ->
                         new Registry(

@@ -43,7 +43,8 @@ public final class ClusterWatch {
     private static final Duration LOSSES_AGE = Duration.ofMinutes(1);
 
     /** What the NameServers remember of sets that have left, and the names of all that are down. */
-    private record Losses(List<Membership.Departed> lost, List<String> down, long nanos) {}
+    private record Losses(
+            List<Membership.Departed> lost, List<String> down, Set<String> retired, long nanos) {}
 
     private volatile Losses losses; // null: not asked yet
     private final AdminClient client; // with the timeout of its owner
@@ -71,7 +72,7 @@ public final class ClusterWatch {
         this.membersAskedNanos = clock.nanoTime();
     }
 
-    /** Takes one request to a NameServer, and throws if none answers. */
+    /** Usually takes one request to a NameServer, and throws if none answers. */
     public Membership members() {
         return listedMembers().with(losses().lost);
     }
@@ -81,12 +82,17 @@ public final class ClusterWatch {
         return losses().down;
     }
 
+    /** The replica sets that an operator has given up. It may be a minute old. */
+    public Set<String> retired() {
+        return losses().retired;
+    }
+
     private Losses losses() {
         Losses last = losses;
         if (last != null && clock.nanoTime() - last.nanos < LOSSES_AGE.toNanos()) {
             return last;
         }
-        ClusterSnapshot cluster = hurried().snapshot();
+        ClusterSnapshot cluster = quickSnapshot();
         List<String> down = cluster.sets().down(any -> true);
         var lost =
                 cluster.sets().lost().values().stream()
@@ -101,16 +107,17 @@ public final class ClusterWatch {
                                                         it.address()),
                                                 clock.millis() - it.goneMillis()))
                         .toList();
-        var found = new Losses(lost, down, clock.nanoTime());
+        var found = new Losses(lost, down, cluster.gone().retired(), clock.nanoTime());
         if (!cluster.registry().reachable().isEmpty()) {
             losses = found;
         }
         return found;
     }
 
-    /** For a question beside the main one. NameServers of RocketMQ 4 never tell which sets they have lost. */
-    public ClusterWatch hurried() {
-        return withTimeout(Duration.ofSeconds(1));
+    /** For a question beside the main one. NameServers of RocketMQ 4 never tell which sets they have lost, so it waits less for that. */
+    public ClusterSnapshot quickSnapshot() {
+        ClusterSnapshot quick = withTimeout(Duration.ofSeconds(1)).snapshot();
+        return quick.listed().reachable().isEmpty() ? snapshot() : quick;
     }
 
     /** The next question goes to the NameServers again. */

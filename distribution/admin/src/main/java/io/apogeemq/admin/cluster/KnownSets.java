@@ -39,6 +39,7 @@ public record KnownSets(ClusterSnapshot cluster) {
         return Registry.onePerSet(cluster.registry().brokers()).stream()
                 .filter(it -> !it.isMaster() && isMeant.test(it.cluster()))
                 .map(BrokerNode::brokerName)
+                .filter(it -> !cluster.gone().retired().contains(it))
                 .toList();
     }
 

@@ -105,6 +105,13 @@ public record FindingLink(String list, String name, String tab, Link link) {
         return new FindingLink(list, name, tab, Link.to(segments));
     }
 
+    /** For a visitor who may see all lists, but perhaps not the pages of this group. */
+    public Link forOnlooker() {
+        return List.of("groups", "dlq").contains(list) && !name.isEmpty()
+                ? Link.to(list).with("q", name)
+                : link;
+    }
+
     /** Such as "Consumer groups › billing › Settings". */
     public String text(Ui ui) {
         return Stream.of(ui.t("nav." + list), name, tab.isEmpty() ? "" : ui.t("nav.tab." + tab))

@@ -29,13 +29,13 @@ public final class Roster {
     /** For so long pages name the sets that a change has missed, and offer to go on without them. */
     private static final Duration MEMORY = Duration.ofMinutes(10);
 
-    /** The names of the sets that a {@link ReplicaSetInventory} has missed, and of the retired ones. */
-    private record Count(List<String> missing, Set<String> retired, long atNanos) {}
+    /** The names of the sets that a {@link ReplicaSetInventory} has missed. */
+    private record Count(List<String> missing, long atNanos) {}
 
     private final AdminClient admin;
     private final Fanout fanout;
     private final ClusterWatch survey;
-    private volatile Count latest = new Count(List.of(), Set.of(), 0);
+    private volatile Count latest = new Count(List.of(), 0);
 
     public Roster(AdminClient admin, Fanout fanout) {
         this.admin = admin;
@@ -66,7 +66,7 @@ public final class Roster {
         survey.forgetLosses();
         List<String> missing =
                 inventory.missing().stream().map(ReplicaSetInventory.Missing::name).toList();
-        latest = new Count(missing, inventory.retired(), admin.connections().clock().nanoTime());
+        latest = new Count(missing, admin.connections().clock().nanoTime());
     }
 
     /** The master of each broker name, or else its first slave. */
@@ -79,7 +79,7 @@ public final class Roster {
             left.addAll(count.missing);
         }
         members.listed().forEach(it -> left.remove(it.brokerName()));
-        left.removeAll(count.retired);
+        left.removeAll(survey.retired());
         SortedMap<String, String> missing = new TreeMap<>();
         left.forEach(name -> missing.put(name, "broker '" + name + "' has left the cluster"));
         return new Lineup(fanout, Registry.onePerSet(members.listed()), missing, survey.frozen());

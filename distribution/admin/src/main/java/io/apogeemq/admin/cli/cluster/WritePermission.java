@@ -53,7 +53,7 @@ public final class WritePermission {
         String broker = call.arguments().require("brokerName");
         Targets servers = Targets.ofNameServers(call);
         ClusterSnapshot cluster = call.snapshot();
-        boolean isRegistered = cluster.registry().lists(broker);
+        boolean isRegistered = cluster.listed().lists(broker);
         boolean isDown = !isRegistered && isDown(call, broker);
         // NameServers accept any name, so a mistyped one would be a success in their audit logs.
         if (!isRegistered && !isDown && !cluster.sets().lost().containsKey(broker)) {

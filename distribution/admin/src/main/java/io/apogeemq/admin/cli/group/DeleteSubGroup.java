@@ -57,7 +57,8 @@ public final class DeleteSubGroup {
         Targets targets = Targets.of(call);
         Existence before = Existence.on(targets, it -> GroupEdit.exists(call.admin(), it, group));
         if (call.has("dryRun")) {
-            long unread = countOf(deletion.unreadOn(targets.addresses()), group);
+            Asked<Long> asked = deletion.unreadOn(targets.addresses());
+            long unread = asked.answer().orElseThrow(() -> new CommandFailed(untold(asked, group)));
             call.answerMembers(
                     json ->
                             before.write(
@@ -72,7 +73,7 @@ public final class DeleteSubGroup {
             return;
         }
         if (removesOffsets && !call.arguments().has("dropUnconsumed")) {
-            requireAllRead(countOf(deletion.unreadOn(targets.addresses()), group), group);
+            requireAllRead(deletion.unreadOn(targets.addresses()), group);
         }
         targets.each(
                 address -> {
@@ -96,16 +97,13 @@ public final class DeleteSubGroup {
         before.warnIfAbsent(call, missing);
     }
 
-    private static long countOf(Asked<Long> asked, String group) {
-        if (asked.answer().isEmpty()) {
-            throw refusal(
-                    "broker %s does not tell what group '%s' has yet to read (%s)"
-                            .formatted(asked.server(), group, asked.problem()));
-        }
-        return asked.answer().get();
+    private static String untold(Asked<Long> asked, String group) {
+        return "broker %s does not tell what group '%s' has yet to read (%s)"
+                .formatted(asked.server(), group, asked.problem());
     }
 
-    private static void requireAllRead(long unread, String group) {
+    private static void requireAllRead(Asked<Long> asked, String group) {
+        long unread = asked.answer().orElseThrow(() -> refusal(untold(asked, group)));
         if (unread > 0) {
             throw refusal(
                     "group '%s' has %d unread message%s, counting retries and open dead letters"

@@ -2,6 +2,7 @@ package io.apogeemq.admin.cli.message;
 
 import io.apogeemq.admin.cli.Command;
 import io.apogeemq.admin.cli.Invocation;
+import io.apogeemq.admin.cli.MissingSets;
 import io.apogeemq.admin.cli.Subject;
 import io.apogeemq.admin.operations.UsageProblem;
 import io.apogeemq.client.admin.LocatedMessage;
@@ -37,7 +38,7 @@ public final class QueryMessageById {
                         "-t orders -i 7F00000100002A9F0000000000000000",
                         "-t orders -i 7F00000100002A9F0000000000000000 -g"
                                 + " billing -d 192.0.2.7@4711#1")
-                .runs(QueryMessageById::run);
+                .runs(MissingSets.warning(QueryMessageById::run));
     }
 
     private static void run(Invocation call) {

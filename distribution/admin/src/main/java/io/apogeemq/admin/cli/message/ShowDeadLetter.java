@@ -17,7 +17,7 @@ public final class ShowDeadLetter {
                 .required("g", "groupName", "consumer group")
                 .required("i", "msgId", "producer-assigned id or offset id")
                 .examples("-g billing -i 7F00000100002A9F0000000000000000")
-                .runs(MissingSets.failing(ShowDeadLetter::run));
+                .runs(MissingSets.warning(ShowDeadLetter::run));
     }
 
     private static void run(Invocation call) {

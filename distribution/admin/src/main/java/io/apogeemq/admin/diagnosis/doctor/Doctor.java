@@ -6,6 +6,7 @@ import io.apogeemq.admin.cluster.ClusterSnapshot;
 import io.apogeemq.admin.cluster.ClusterWatch;
 import io.apogeemq.admin.cluster.Fanout;
 import io.apogeemq.admin.cluster.NodeLayout;
+import io.apogeemq.admin.cluster.Unknown;
 import io.apogeemq.admin.diagnosis.finding.Diagnosis;
 import io.apogeemq.admin.diagnosis.finding.Finding;
 import io.apogeemq.admin.diagnosis.finding.Findings;
@@ -134,7 +135,7 @@ public final class Doctor {
     }
 
     private Look look(boolean isGlance) {
-        ClusterSnapshot cluster = survey.snapshot(isGlance).settled();
+        ClusterSnapshot cluster = survey.snapshot(isGlance).whole();
         Findings findings = new Findings();
         ClusterWatch patient = survey.withTimeout(LONG_TIMEOUT);
         List<About> late =
@@ -147,7 +148,7 @@ public final class Doctor {
                     Finding.of(Kind.SERVER_SLOW, Severity.NOTE, server)
                             .millis("timeoutMillis", Asked.TIMEOUT.toMillis()));
         }
-        ClusterSnapshot latest = slow.isEmpty() ? cluster : patient.snapshot(isGlance).settled();
+        ClusterSnapshot latest = slow.isEmpty() ? cluster : patient.snapshot(isGlance).whole();
         return new Look(latest, judge(latest, findings));
     }
 
@@ -155,6 +156,10 @@ public final class Doctor {
         if (cluster.isLimited()) {
             CHECKS_OF_A_TEAM.forEach(check -> check.run(cluster, findings));
             findings.removeDenied();
+            cluster.sets()
+                    .down(any -> true)
+                    .forEach(
+                            it -> findings.unchecked(Kind.REPLICA_SET_GONE, Unknown.NO_ANSWER, it));
             findings.add(Finding.of(Kind.LIMITED_VIEW, Severity.NOTE, About.CLUSTER));
             cluster.layout().ifPresent(any -> findings.speakOfNodes());
             return findings.diagnosis(survey.nameServers());
