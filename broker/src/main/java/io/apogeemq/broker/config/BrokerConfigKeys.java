@@ -179,7 +179,7 @@ public final class BrokerConfigKeys {
                     .defaultsTo(5_000)
                     .range(1, Long.MAX_VALUE)
                     .means(
-                            "how often consumer offsets are written to their file; one above 64 KiB, or a slave's, may wait 12 times as long for changes that are in the log")
+                            "how often consumer offsets are written to their file; one above 64 KiB may wait 12 times as long for changes that are in the log")
                     .build();
 
     // sending and pulling

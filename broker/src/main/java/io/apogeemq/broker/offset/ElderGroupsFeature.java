@@ -2,6 +2,7 @@ package io.apogeemq.broker.offset;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.TopicRoutes;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -54,6 +56,10 @@ public final class ElderGroupsFeature implements TopicChangeListener {
     private final ConsumerOffsets offsets;
     private final TopicRoutes routes;
     private final ConcurrentMap<String, Opened> pending = new ConcurrentSkipListMap<>();
+
+    /** The other brokers may still list these, because a deletion reaches one after the other. */
+    private final Set<String> deletedGroups = ConcurrentHashMap.newKeySet();
+
     private CompletableFuture<?> round =
             CompletableFuture.completedFuture(null); // confined to the scheduler
 
@@ -64,7 +70,10 @@ public final class ElderGroupsFeature implements TopicChangeListener {
         this.routes = TopicRoutes.ofNameServers(host::nameServers, host.client());
         if (host.isMaster()) {
             host.onStart(() -> topics.configs().addListener(this));
-            state.holdings().in().forgetsTopic(pending::remove);
+            state.holdings()
+                    .in()
+                    .forgetsTopic(pending::remove)
+                    .deletedWithGroup(this::noteDeletion);
             host.every(ROUND, "groups of new topics", this::beginRound);
         }
     }
@@ -98,7 +107,17 @@ public final class ElderGroupsFeature implements TopicChangeListener {
         }
     }
 
+    private List<StateEntry> noteDeletion(String group, boolean withOffsets) {
+        if (withOffsets && !pending.isEmpty()) {
+            deletedGroups.add(group);
+        }
+        return List.of();
+    }
+
     private void beginRound() {
+        if (pending.isEmpty()) {
+            deletedGroups.clear();
+        }
         if (pending.isEmpty() || !round.isDone()) {
             return;
         }
@@ -153,6 +172,7 @@ public final class ElderGroupsFeature implements TopicChangeListener {
             opened.starts.forEach(
                     (queueId, begin) -> {
                         if (opened.equals(pending.get(opened.topic))
+                                && !deletedGroups.contains(group)
                                 && offsets.committed(group, opened.topic, queueId)
                                         == ConsumerOffsets.NO_OFFSET) {
                             offsets.commit(group, opened.topic, queueId, begin);

@@ -33,9 +33,6 @@ final class TableFile {
     /** A larger file gets its changes after so many rounds, which is a minute by default. */
     private static final int MOST_ROUNDS = 12;
 
-    /** So does any file of a slave, unless a start would have to replay so many rows. */
-    private static final long SLAVE_REPLAY_ROWS = 20_000;
-
     /** The content at one moment; a later one has a higher revision or stamp. */
     record Snapshot(Consumer<JsonOut> members, long stamp, long revision, boolean isUnused)
             implements JsonBody {
@@ -199,10 +196,9 @@ final class TableFile {
         if (!isRecording && savedRevision < localRevision) {
             return true;
         }
-        boolean isWorthAFlush = isRecording || replayCost >= SLAVE_REPLAY_ROWS;
         return isChanged()
                 && isWorthWriting()
-                && (++roundsWaited >= MOST_ROUNDS || (isWorthAFlush && isCheaperThanReplay()));
+                && (++roundsWaited >= MOST_ROUNDS || isCheaperThanReplay());
     }
 
     /** Whether its changes are quickly written, or no replay would bring them back. */

@@ -6,8 +6,6 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -69,27 +67,6 @@ class LargeTableTest {
             slave.saveDue();
 
             assertEquals(1 + 1, table.snapshots);
-        }
-    }
-
-    @Test
-    void aSlaveWritesEvenASmallFileOnlyOnceInTwelveRounds() throws IOException {
-        try (var fixture = new JournalFixture(folder)) {
-            StateJournal master = fixture.restart();
-            var slave =
-                    new StateJournal(
-                            fixture.store(),
-                            Files.createDirectory(folder.resolve("slave")),
-                            Clock.SYSTEM);
-            Large table = slave.open(new Large(0, 0));
-            for (int round = 0; round < 30; round++) {
-                master.change(() -> List.of(StateEntry.removal("large", "row")));
-                fixture.settle();
-                slave.replay();
-                slave.saveDue();
-            }
-            assertEquals(30, table.applied);
-            assertEquals(1 + 2, table.snapshots);
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.group.ProducerGroupsFixture;
 import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageProperties;
@@ -88,6 +89,7 @@ class TransactionCheckerTest {
     }
 
     /** It answers far fewer in a round than are open, and drops what its queue can't hold. */
+    @Slow
     @ParameterizedTest
     @ValueSource(ints = {500, 5000})
     void aSlowProducerIsAskedOnceAboutEachAndNoneIsGivenUp(int count) {

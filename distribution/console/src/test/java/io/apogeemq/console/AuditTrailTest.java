@@ -40,11 +40,10 @@ class AuditTrailTest {
     @Test
     void aChangeHasItsNewValues() {
         cluster.createTopic("orders", 1);
-        root.json("/api/v1/groups", "group=billing");
-
         String lines =
                 audited(
                         () -> {
+                            root.json("/api/v1/groups", "group=billing");
                             root.json(
                                     "/api/v1/topics/orders/settings",
                                     "messagesPerSecond=900000&retention=2d");
@@ -56,6 +55,7 @@ class AuditTrailTest {
         for (String part :
                 List.of(
                         "=900000",
+                        "\"/api/v1/groups/billing\"",
                         "orders: attributes.retention=2d",
                         "billing: retryMaxTimes=3",
                         "deleteWhen=05")) {

@@ -79,7 +79,7 @@ migrateCheck -c DefaultCluster
 printMsg -t shared | only-on-b
 producerConnection -g shop -t shared
 queryMsgById -t shared -i MESSAGE_ID | only-on-b
-                    queryMsgByKey -t shared -k only-on-b | MESSAGE_ID
+queryMsgByKey -t shared -k only-on-b | MESSAGE_ID
 queryMsgByUniqueKey -t shared -i MESSAGE_ID | only-on-b
 queryMsgTraceById --topic shared -k only-on-b | MESSAGE_ID
 quotaList -c DefaultCluster
@@ -150,7 +150,7 @@ transactionList -c DefaultCluster
 /transactions
 /transactions/given-up | SLAVE
 /users | lonely
-/users/{user}
+/users/{user} | SLAVE
 /users/{user}/access?action=Sub&resource=Topic:shared
 """);
 

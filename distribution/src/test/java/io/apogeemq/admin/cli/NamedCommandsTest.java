@@ -75,7 +75,7 @@ class NamedCommandsTest {
     void commandsInTextsExistWithTheirOptions() {
         each(".*", IN_TEXT, 100, this::checkNames);
         each(".*\\.(md|properties)", QUOTED, 10, this::checkNames);
-        each(".*/admin/(doctor|explain)/.*", OF_FINDING, 10, this::checkNames);
+        each(".*/admin/diagnosis/.*", OF_FINDING, 10, this::checkNames);
 
         assertEquals("", String.join("\n", problems));
     }

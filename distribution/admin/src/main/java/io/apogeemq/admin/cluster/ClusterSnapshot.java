@@ -105,9 +105,9 @@ public final class ClusterSnapshot {
         topics.value = first;
         Stream.<Runnable>of(
                         this::controllers,
-                        this::closedTopics,
-                        this::closedClusters,
                         this::vitals,
+                        this::closedClusters,
+                        this::closedTopics,
                         this::contacts,
                         this::users,
                         this::administrators)

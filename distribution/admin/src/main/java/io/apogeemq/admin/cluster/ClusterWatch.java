@@ -42,7 +42,7 @@ public final class ClusterWatch {
     /** Sets that leave later are noticed at once, because they leave the list. */
     private static final Duration LOSSES_AGE = Duration.ofMinutes(1);
 
-    /** What the NameServers remember of sets that have left, and the names of all that are down. */
+    /** @param lost the last members of separate servers, with the id -1; the plan of nodes names all members */
     private record Losses(
             List<Membership.Departed> lost, List<String> down, Set<String> retired, long nanos) {}
 
@@ -96,14 +96,14 @@ public final class ClusterWatch {
         List<String> down = cluster.sets().down(any -> true);
         var lost =
                 cluster.sets().lost().values().stream()
-                        .filter(it -> down.contains(it.brokerName()))
+                        .filter(it -> down.contains(it.brokerName()) && cluster.layout().isEmpty())
                         .map(
                                 it ->
                                         new Membership.Departed(
                                                 new BrokerNode(
                                                         it.cluster(),
                                                         it.brokerName(),
-                                                        0,
+                                                        -1,
                                                         it.address()),
                                                 clock.millis() - it.goneMillis()))
                         .toList();

@@ -2,10 +2,11 @@ package io.apogeemq.admin.mqstore;
 
 import io.apogeemq.admin.cli.Arguments;
 import io.apogeemq.admin.cli.OptionTexts;
-import io.apogeemq.admin.mqstore.restore.BackupList;
 import io.apogeemq.admin.mqstore.restore.NodeRestore;
 import io.apogeemq.admin.mqstore.restore.Restore;
 import io.apogeemq.admin.operations.backup.BackupFolder;
+import io.apogeemq.admin.operations.backup.BackupList;
+import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.node.NodeSettings;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
@@ -96,6 +97,11 @@ final class BackupCommands {
             throws IOException {
         BackupList list =
                 new BackupList(BackupFolder.existing(layout.rootDir()), arguments.has("verify"));
-        return list.print(out) ? MqStore.SOUND : MqStore.DAMAGED;
+        TextTable table = new TextTable();
+        List.of("#Backup", "#Time", "#LogStart", "#LogEnd", "#State")
+                .forEach(it -> table.column(it, 0));
+        boolean isSound = list.fill(table);
+        table.print(out);
+        return isSound ? MqStore.SOUND : MqStore.DAMAGED;
     }
 }

@@ -61,12 +61,12 @@ class DeletionCommandsTest {
 
             cluster.done(delete + " --dropUnconsumed");
             cluster.done(create);
-            assertFalse(cluster.run(progress).out().contains("orders"));
+            assertLacksOrders(cluster.run(progress));
 
             cluster.run(reset).assertSucceeded();
             cluster.done(delete);
             cluster.done(create);
-            assertFalse(cluster.run(progress).out().contains("orders"));
+            assertLacksOrders(cluster.run(progress));
         }
     }
 
@@ -86,5 +86,9 @@ class DeletionCommandsTest {
             cluster.run(delete + " --dropUnconsumed").assertSucceeded();
             assertFalse(cluster.done("topicList").contains(topic));
         }
+    }
+
+    private static void assertLacksOrders(CommandLineRun run) {
+        assertFalse(run.out().contains("orders"), run::toString);
     }
 }

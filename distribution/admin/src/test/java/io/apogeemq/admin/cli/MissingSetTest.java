@@ -40,7 +40,7 @@ class MissingSetTest {
                         () -> cluster.run(CREATE), it -> new Thread(it).start());
 
         cluster.assertFails(1, "replica set 'broker-b' has no master", LIST);
-        assertFalse(cluster.done("topicList").contains("orders"));
+        assertFalse(cluster.run("topicList").out().contains("orders"));
         cluster.startSecond();
 
         CommandLineRun.assertDone(run.join());

@@ -29,6 +29,7 @@ public final class ScriptedNameServer implements AutoCloseable {
                         "mq1", List.of("mq1"), "", true, true, "", Map.of(), false, List.of());
         answer(RequestCode.GET_NODE_STATE, new String(node.toJson(), UTF_8));
         answer(RequestCode.GET_BROKER_CLUSTER_INFO, "{}");
+        answer(RequestCode.GET_GONE_BROKERS, "{\"names\":[],\"waiting\":[]}");
         for (int code : codes) {
             answer(code, "{}");
         }

@@ -95,7 +95,7 @@ public record Broker(
                 node.cluster(),
                 node.brokerName(),
                 node.brokerId(),
-                node.isMaster() ? ofMaster : Role.SLAVE,
+                node.brokerId() < 0 ? Role.UNKNOWN : node.isMaster() ? ofMaster : Role.SLAVE,
                 node.address(),
                 State.GONE,
                 Optional.empty(),

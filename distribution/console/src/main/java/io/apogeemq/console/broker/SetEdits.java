@@ -1,5 +1,6 @@
 package io.apogeemq.console.broker;
 
+import io.apogeemq.admin.cluster.Membership;
 import io.apogeemq.admin.operations.Change;
 import io.apogeemq.admin.operations.IfMissing;
 import io.apogeemq.admin.operations.LossChecks;
@@ -18,6 +19,7 @@ import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Changes a setting of a replica set. Those of a machine are left to its files and to mqadmin. */
 public final class SetEdits {
@@ -54,14 +56,28 @@ public final class SetEdits {
         }
         // On nodes, the slaves get it from the master's log.
         boolean isStored = cluster.storedSettings(master).isPresent();
+        Membership known = roster.survey().members();
+        Map<String, String> down = new TreeMap<>();
+        known.departed().stream()
+                .map(Membership.Departed::node)
+                .filter(it -> !isStored && it.brokerName().equals(edit.broker()))
+                .forEach(
+                        it ->
+                                down.put(
+                                        it.address(),
+                                        "broker '"
+                                                + it.brokerName()
+                                                + "' at "
+                                                + it.address()
+                                                + " does not answer"));
         List<BrokerNode> members =
-                roster.registered().stream()
+                known.listed().stream()
                         .filter(it -> it.brokerName().equals(edit.broker()))
                         .filter(it -> !isStored || it.address().equals(master))
                         .toList();
         return Changes.make(
                 call,
-                new Change(members, Map.of(), IfMissing.REFUSE),
+                new Change(members, down, IfMissing.LEAVE_OUT),
                 address -> cluster.updateBrokerConfig(address, Map.of(key, value), true));
     }
 }

@@ -148,10 +148,18 @@ public final class Site implements Handler, AutoCloseable {
                     } finally {
                         caches.forEach(cached -> cached.amend(same -> same));
                         if (!(given instanceof MayBeDryRun it && it.dryRun())) {
-                            audit.logChange(call, status);
+                            audit.logChange(
+                                    call,
+                                    given instanceof Creating it ? "/" + it.name() : "",
+                                    status);
                         }
                     }
                 });
+    }
+
+    /** The input of an action whose path does not name its subject. */
+    public interface Creating {
+        String name();
     }
 
     /** The input of an action that can be asked to change nothing. */

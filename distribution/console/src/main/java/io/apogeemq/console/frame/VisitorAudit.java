@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 record VisitorAudit(AuditLog audit) {
     private static final Logger log = LoggerFactory.getLogger(VisitorAudit.class);
 
-    void logChange(Call call, int status) {
+    /** @param subject follows the path in the audit log */
+    void logChange(Call call, String subject, int status) {
         Request request = call.request();
         String user = call.visitor().name();
         log.info(
@@ -20,7 +21,7 @@ record VisitorAudit(AuditLog audit) {
                 request.peer(),
                 status == 200);
         if (call.visitor().isSignedIn()) {
-            audit.noteChange(user, call.address(), request.path(), status);
+            audit.noteChange(user, call.address(), request.path() + subject, status);
         }
     }
 

@@ -62,7 +62,13 @@ public final class GroupChanges {
             @Required String group,
             Settings settings,
             @Doc("Needed if there are several") String cluster,
-            @Doc("Go on although a broker is missing") boolean partial) {
+            @Doc("Go on although a broker is missing") boolean partial)
+            implements Site.Creating {
+        @Override
+        public String name() {
+            return group;
+        }
+
         public Creation {
             Optional<String> problem = GroupName.problem(group);
             if (problem.isPresent()) {

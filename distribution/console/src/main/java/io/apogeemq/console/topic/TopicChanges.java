@@ -58,7 +58,13 @@ public final class TopicChanges {
             Attributes attributes,
             @Doc("auto: one for a FIFO, lite or de-duplicating topic, else all") @Default("auto")
                     ReplicaSets replicaSets,
-            @Doc("Go on although a broker is missing") boolean partial) {
+            @Doc("Go on although a broker is missing") boolean partial)
+            implements Site.Creating {
+        @Override
+        public String name() {
+            return topic;
+        }
+
         public Creation {
             Optional<String> problem = TopicName.problem(topic);
             if (problem.isPresent()) {

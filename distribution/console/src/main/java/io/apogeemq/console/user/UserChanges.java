@@ -61,7 +61,13 @@ public final class UserChanges {
             Password password,
             @Default("normal") UserType type,
             @Doc("Needed if there are several") String cluster,
-            @Doc("Go on although a broker is missing") boolean partial) {}
+            @Doc("Go on although a broker is missing") boolean partial)
+            implements Site.Creating {
+        @Override
+        public String name() {
+            return user;
+        }
+    }
 
     /** What to change in a user. What is absent stays as it is. */
     public record Edit(

@@ -8,6 +8,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
 import io.apogeemq.console.Traffic;
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonValue;
 import java.nio.file.Path;
@@ -64,6 +65,29 @@ class BrokerPagesTest {
         assertFalse(settings.requireObject("values").has("maxMessageSize"));
         String page = http.text("/brokers/broker-a/settings");
         assertTrue(page.contains("Default: not set") && page.contains("maxMessageSize"), page);
+    }
+
+    @Test
+    void aChangeNamesTheSlaveThatHasMissedIt(@TempDir Path home) {
+        try (var pair = new ConsoleCluster(home)) {
+            String address =
+                    pair.startBroker("s", "brokerName=broker-a", "brokerId=1", "brokerRole=SLAVE");
+            Deadline.awaitServers(
+                    () -> pair.http().text("/api/v1/brokers").contains(address),
+                    () -> "the console lacks the slave");
+            pair.stopBroker("s");
+            Deadline.awaitServers(
+                    () -> pair.admin().cluster().brokers().size() == 1,
+                    () -> "the slave is registered");
+
+            JsonObject outcome =
+                    pair.http()
+                            .json("/api/v1/brokers/broker-a/settings", "key=deleteWhen&value=05");
+
+            assertEquals(
+                    List.of("broker 'broker-a' at " + address + " does not answer"),
+                    outcome.arrayOrEmpty("problems").toStrings());
+        }
     }
 
     @Test

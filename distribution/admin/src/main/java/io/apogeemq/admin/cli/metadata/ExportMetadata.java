@@ -10,6 +10,7 @@ import io.apogeemq.admin.mqstore.adopt.StoreTables;
 import io.apogeemq.admin.operations.IfMissing;
 import io.apogeemq.admin.operations.UsageProblem;
 import io.apogeemq.admin.operations.metadata.Metadata;
+import io.apogeemq.admin.operations.metadata.UsersFile;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;

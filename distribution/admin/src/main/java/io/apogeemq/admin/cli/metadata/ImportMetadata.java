@@ -8,7 +8,10 @@ import io.apogeemq.admin.cli.Targets;
 import io.apogeemq.admin.operations.metadata.ImportPlan;
 import io.apogeemq.admin.operations.metadata.Metadata;
 import io.apogeemq.admin.operations.metadata.MetadataFile;
+import io.apogeemq.admin.operations.metadata.UsersFile;
 import io.apogeemq.admin.operations.topic.TopicSpread;
+import io.apogeemq.client.admin.Users;
+import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +50,7 @@ public final class ImportMetadata {
         var file = new MetadataFile(call.arguments().require("filename"), call::warn);
         Optional<UsersFile> users = file.users();
         if (users.isPresent()) {
-            users.get().importTo(call);
+            importUsers(call, users.get());
             return;
         }
         Metadata wanted = file.export();
@@ -91,5 +94,30 @@ public final class ImportMetadata {
                                 ? "dry run, nothing was changed; changes: "
                                         + ChangeTable.count(changes)
                                 : "import success; changes: " + ChangeTable.count(changes));
+    }
+
+    /** Creates or updates the users on every target. */
+    private static void importUsers(Invocation call, UsersFile file) {
+        boolean isDryRun = call.arguments().has("dryRun");
+        Users brokers = call.admin().users();
+        Targets targets = Targets.of(call);
+        if (!isDryRun) {
+            // The signer comes last everywhere, because sets learn its new password from each
+            // other.
+            String signer = call.credentials().accessKey();
+            targets.together(
+                    call.fanout(),
+                    address -> file.put(brokers, address, call::warn, it -> !it.equals(signer)));
+            targets.together(
+                    call.fanout(),
+                    address -> file.put(brokers, address, call::warn, signer::equals));
+        }
+        List<String> names = file.users().stream().map(UserInfo::username).toList();
+        targets.finish(
+                call, json -> json.member("dryRun", isDryRun).strings(UsersFile.USERS, names));
+        call.line(
+                (isDryRun ? "dry run, nothing was changed" : "import success")
+                        + "; users: "
+                        + names.size());
     }
 }

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.mqstore.restore;
 
 import io.apogeemq.admin.operations.CommandFailed;
+import io.apogeemq.admin.operations.backup.RestorePoint;
 import io.apogeemq.admin.operations.backup.SetBackup;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.common.error.ShellQuoting;

@@ -5,6 +5,7 @@ import io.apogeemq.admin.operations.backup.BackupFolder;
 import io.apogeemq.admin.operations.backup.BackupRetention;
 import io.apogeemq.admin.operations.backup.DamagedBackup;
 import io.apogeemq.admin.operations.backup.Manifest;
+import io.apogeemq.admin.operations.backup.RestorePoint;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.config.BrokerConfigKeys;

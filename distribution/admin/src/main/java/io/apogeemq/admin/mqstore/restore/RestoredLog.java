@@ -2,6 +2,7 @@ package io.apogeemq.admin.mqstore.restore;
 
 import io.apogeemq.admin.operations.backup.BackupFolder;
 import io.apogeemq.admin.operations.backup.Chunk;
+import io.apogeemq.admin.operations.backup.RestorePoint;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.LogFile;

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.mqstore.restore;
 
 import io.apogeemq.admin.operations.backup.BackupFolder;
+import io.apogeemq.admin.operations.backup.RestorePoint;
 import io.apogeemq.broker.archive.ChainTable;
 import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.offset.OffsetRow;

@@ -1,7 +1,6 @@
 package io.apogeemq.admin.operations.backup;
 
 import io.apogeemq.admin.cluster.SettingValue;
-import io.apogeemq.admin.mqstore.restore.RestorePoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.operations.backup;
 
-import io.apogeemq.admin.mqstore.restore.BackupList;
 import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.Closeable;

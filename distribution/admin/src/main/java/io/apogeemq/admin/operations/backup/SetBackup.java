@@ -1,7 +1,6 @@
 package io.apogeemq.admin.operations.backup;
 
 import io.apogeemq.admin.cluster.SettingValue;
-import io.apogeemq.admin.mqstore.restore.RestorePoint;
 import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.access.SavedUsers;

@@ -2,7 +2,7 @@ package io.apogeemq.admin.operations.group;
 
 import io.apogeemq.admin.cluster.Asked;
 import io.apogeemq.admin.operations.LossChecks;
-import io.apogeemq.admin.operations.topic.TopicDeletion;
+import io.apogeemq.admin.operations.RouteDeletion;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -107,7 +107,7 @@ public final class GroupDeletion {
     public void deleteRoutes(String clusterName, Consumer<String> warnings) {
         ownTopics.stream()
                 .filter(topic -> !kept.contains(topic))
-                .forEach(topic -> TopicDeletion.deleteRoute(admin, clusterName, topic, warnings));
+                .forEach(topic -> RouteDeletion.delete(admin, clusterName, topic, warnings));
     }
 
     /** The retry topic of "a_b" may hold what the group "a" has yet to pop of the topic "b". */

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.operations.metadata;
 
-import io.apogeemq.admin.cli.metadata.UsersFile;
 import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.common.config.NearestName;
 import io.apogeemq.common.error.MqException;

@@ -33,7 +33,7 @@ class GoneReplicaSetsTest {
     }
 
     private static Diagnosis withAnswer(int code) {
-        try (var nameServer = new ScriptedNameServer(RequestCode.GET_GONE_BROKERS);
+        try (var nameServer = new ScriptedNameServer();
                 var admin = AdminClient.connect(nameServer.address())) {
             nameServer.refuse(RequestCode.GET_GONE_BROKERS, code);
             var findings = new Findings();

@@ -1,13 +1,8 @@
-package io.apogeemq.admin.mqstore.restore;
+package io.apogeemq.admin.operations.backup;
 
-import io.apogeemq.admin.operations.backup.BackupFolder;
-import io.apogeemq.admin.operations.backup.Chunk;
-import io.apogeemq.admin.operations.backup.DamagedBackup;
-import io.apogeemq.admin.operations.backup.Manifest;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,15 +21,8 @@ public final class BackupList {
         this.readsLog = readsLog;
     }
 
-    /** Returns whether no damage was found. */
-    public boolean print(PrintStream out) throws IOException {
-        TextTable table =
-                new TextTable()
-                        .column("#Backup", 0)
-                        .column("#Time", 0)
-                        .column("#LogStart", 0)
-                        .column("#LogEnd", 0)
-                        .column("#State", 0);
+    /** Adds a row for each backup: its number, time, the start and the end of its log, and its state. Returns whether no damage was found. */
+    public boolean fill(TextTable table) throws IOException {
         boolean isSound = true;
         for (int number : folder.numbers()) {
             try {
@@ -53,7 +41,7 @@ public final class BackupList {
                 table.row(number, "-", "-", "-", e.getMessage());
             }
         }
-        table.print(out);
+
         return isSound;
     }
 

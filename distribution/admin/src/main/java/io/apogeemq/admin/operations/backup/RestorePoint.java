@@ -1,9 +1,6 @@
-package io.apogeemq.admin.mqstore.restore;
+package io.apogeemq.admin.operations.backup;
 
 import io.apogeemq.admin.operations.CommandFailed;
-import io.apogeemq.admin.operations.backup.BackupFolder;
-import io.apogeemq.admin.operations.backup.Chunk;
-import io.apogeemq.admin.operations.backup.Manifest;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.common.message.RecordLayout;
 import java.io.IOException;
@@ -81,7 +78,7 @@ public record RestorePoint(long millis, Optional<Manifest> before, Manifest afte
     }
 
     /** Whether this is the time of a backup. */
-    boolean isExact() {
+    public boolean isExact() {
         return before.equals(Optional.of(after));
     }
 
@@ -92,12 +89,12 @@ public record RestorePoint(long millis, Optional<Manifest> before, Manifest afte
                         .formatted(after.number(), TimeText.millis(millis)));
     }
 
-    long logStart() {
+    public long logStart() {
         return before.orElse(after).logStart();
     }
 
     /** Records from this physical offset on may be too new. */
-    long certainBelow() {
+    public long certainBelow() {
         return before.map(Manifest::logEnd).orElse(after.logStart());
     }
 

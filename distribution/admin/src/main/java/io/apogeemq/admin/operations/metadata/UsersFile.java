@@ -1,7 +1,5 @@
-package io.apogeemq.admin.cli.metadata;
+package io.apogeemq.admin.operations.metadata;
 
-import io.apogeemq.admin.cli.Invocation;
-import io.apogeemq.admin.cli.Targets;
 import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
@@ -23,7 +21,7 @@ import java.util.stream.Collectors;
 public record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements BoundBody {
     public static final String USERS = "users";
 
-    static UsersFile of(Users broker, String address) {
+    public static UsersFile of(Users broker, String address) {
         List<UserInfo> users = new ArrayList<>();
         List<AclInfo> acls = new ArrayList<>();
         for (UserInfo listed : broker.list(address, "")) {
@@ -52,30 +50,7 @@ public record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements Bou
         return file;
     }
 
-    /** Creates or updates the users on every target. */
-    void importTo(Invocation call) {
-        boolean isDryRun = call.arguments().has("dryRun");
-        Users brokers = call.admin().users();
-        Targets targets = Targets.of(call);
-        if (!isDryRun) {
-            // The signer comes last everywhere, because sets learn its new password from each
-            // other.
-            String signer = call.credentials().accessKey();
-            targets.together(
-                    call.fanout(),
-                    address -> put(brokers, address, call::warn, it -> !it.equals(signer)));
-            targets.together(
-                    call.fanout(), address -> put(brokers, address, call::warn, signer::equals));
-        }
-        List<String> names = users.stream().map(UserInfo::username).toList();
-        targets.finish(call, json -> json.member("dryRun", isDryRun).strings(USERS, names));
-        call.line(
-                (isDryRun ? "dry run, nothing was changed" : "import success")
-                        + "; users: "
-                        + names.size());
-    }
-
-    private void put(
+    public void put(
             Users brokers, String address, Consumer<String> warnings, Predicate<String> isMeant) {
         Map<String, List<AclInfo>> byUser =
                 acls.stream().collect(Collectors.groupingBy(AclInfo::username));
