@@ -215,7 +215,7 @@ public final class Console implements AutoCloseable {
         new BrokerPages(all, admin, brokers);
         new SetEdits(all, admin, roster);
         new ServersPage(all, roster.survey());
-        all.doubtAbsence(() -> roster.all().missing());
+        all.doubtAbsence(() -> roster.all().masters().missing());
         new UserPages(all, admin, roster);
         new UserChanges(all, admin, roster);
         MessagingPages.declare(all, admin, roster, groups);
