@@ -31,11 +31,10 @@ import java.util.stream.Stream;
  *
  * @param brokers the registered masters and slaves, sorted by name and id
  * @param missing the sets without a master that answers, sorted by name
- * @param retired the names of those that an operator has given up
  * @param isOfNodes whether nodes run the cluster, which add a set by themselves
  */
 public record ReplicaSetInventory(
-        List<BrokerNode> brokers, List<Missing> missing, Set<String> retired, boolean isOfNodes) {
+        List<BrokerNode> brokers, List<Missing> missing, boolean isOfNodes) {
     /** Long enough for an election, or for a restart with a small store. */
     public static final Duration PATIENCE = Duration.ofSeconds(15);
 
@@ -71,8 +70,7 @@ public record ReplicaSetInventory(
 
         var clusters = servers.sets().all(it -> clusterOf(admin, servers, it));
         brokers.forEach(it -> clusters.put(it.brokerName(), it.cluster()));
-        Set<String> retired = servers.gone().retired();
-        clusters.keySet().removeAll(retired);
+        clusters.keySet().removeAll(servers.gone().retired());
         List<Missing> missing = new ArrayList<>();
         for (String name : clusters.keySet()) {
             var members = brokers.stream().filter(it -> it.brokerName().equals(name)).toList();
@@ -81,7 +79,7 @@ public record ReplicaSetInventory(
                     .ifPresent(missing::add);
         }
         return new ReplicaSetInventory(
-                List.copyOf(brokers), List.copyOf(missing), retired, !servers.nodes().isEmpty());
+                List.copyOf(brokers), List.copyOf(missing), !servers.nodes().isEmpty());
     }
 
     /** Repeats the inventory of a part, by the client's clock, until no set is missing or the time is over. */
@@ -158,7 +156,6 @@ public record ReplicaSetInventory(
         return new ReplicaSetInventory(
                 brokers.stream().filter(keepsBroker).toList(),
                 missing.stream().filter(keepsSet).toList(),
-                retired,
                 isOfNodes);
     }
 

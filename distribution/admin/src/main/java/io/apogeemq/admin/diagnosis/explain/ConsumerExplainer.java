@@ -11,7 +11,6 @@ import io.apogeemq.admin.diagnosis.finding.Findings;
 import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.connection.ClientConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +51,6 @@ public final class ConsumerExplainer {
                     new OpenDeadLetters(),
                     new RetryLimits());
 
-    private final ClientConnections connections;
     private final AdminClient admin;
     private final Fanout fanout;
     private final Duration patience;
@@ -69,21 +67,21 @@ public final class ConsumerExplainer {
 
     /** Shares the threads of its caller. */
     public ConsumerExplainer(AdminClient admin, Fanout fanout, Duration patience) {
-        this.connections = admin.connections();
+
         this.admin = admin;
         this.fanout = fanout;
         this.patience = patience;
     }
 
     public Diagnosis explain(String group) {
-        var survey = new GroupSurvey(connections, fanout, group, patience);
+        var survey = new GroupSurvey(admin.connections(), fanout, group, patience);
         Diagnosis all = diagnose(group, survey, Findings.MAX_PER_KIND);
         return all.with(fanout.each(all.findings(), survey::withMessage));
     }
 
     /** The worst finding of these kinds. It reads at most one message, since many groups are asked at once. */
     Optional<Finding> worstOf(String group, Set<Kind> kinds) {
-        var survey = new GroupSurvey(connections, fanout, group, patience);
+        var survey = new GroupSurvey(admin.connections(), fanout, group, patience);
         return diagnose(group, survey, 0).findings().stream()
                 .filter(it -> kinds.contains(it.kind()))
                 .findFirst()
@@ -126,6 +124,6 @@ public final class ConsumerExplainer {
                 && !cluster.nodes().isEmpty()) {
             findings.speakOfNodes();
         }
-        return findings.diagnosis(connections.nameServers().addresses());
+        return findings.diagnosis(admin.connections().nameServers().addresses());
     }
 }
