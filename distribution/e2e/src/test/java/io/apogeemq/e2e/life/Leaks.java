@@ -42,6 +42,8 @@ final class Leaks {
                             "QueueRegistry\\$Queue$|QueueOffsets\\$OfTopic$",
                             // Each thread that reads has a fixed number of windows.
                             "\\.(EntryWindow|EntryBuffer)$",
+                            // A packed queue has eight slots for cursors.
+                            "BatchQueue\\$Cursor$",
                             // The paths of queue files have a fixed number of slots.
                             "QueueFiles\\$Named$",
                             // Each connection has small caches.
