@@ -28,6 +28,7 @@ import io.apogeemq.node.JoinMarker;
 import io.apogeemq.node.MovedStores;
 import io.apogeemq.node.Mover;
 import io.apogeemq.node.NodeBrokers;
+import io.apogeemq.node.NodeClosing;
 import io.apogeemq.node.NodeController;
 import io.apogeemq.node.NodeFiles;
 import io.apogeemq.node.NodeKeys;
@@ -36,6 +37,7 @@ import io.apogeemq.node.NodeRequests;
 import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.PlanWatch;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.tls.TlsMode;
@@ -157,6 +159,7 @@ public final class NodeMain implements ServerProgram {
         Consumer<String> warn = start.warnings()::add;
         ConfigValues shared = written.shared();
         EventLoops loops = parts.add(BrokerMain.ioThreads(shared, warn));
+        loops.lockdown().trustOnlyRegistrations();
         EventLoops routing = loops.separateRouting();
         TlsStart.rehearse(loops, () -> checkedSettings(start).shared());
         loops.watch().rehearsal().belongToNode(written.name());
@@ -189,7 +192,21 @@ public final class NodeMain implements ServerProgram {
         Mover mover = new Mover(watch, founding::giveUpControllerData, Machine.of(routing));
         var requests =
                 new NodeRequests(founding, watch, mover, brokers::roomBytes, brokers::logBytes);
-        nameServer.answerForNode(requests::serve, node.plan().brokerNames());
+        var closing = new NodeClosing(watch, loops.lockdown());
+        closing.onTlsRequired(loops.tls()::enforce);
+        if (!AccessConfig.of(shared).trustedServerAddresses().isEmpty()) {
+            // Apache's brokers register there, and every application also connects to another port.
+            loops.tls().ignorePlaintextOn(ClusterPlan.NAME_SERVER_PORT);
+        }
+        nameServer.answerForNode(
+                (request, reply) -> {
+                    if (request.code() == RequestCode.CLOSE_NODE) {
+                        closing.serve(request, reply);
+                    } else {
+                        requests.serve(request, reply);
+                    }
+                },
+                node.plan().brokerNames());
         Optional<PeerWatch> peers = Optional.empty();
         if (!watch.isRemoved()) { // or no master would register with it
             nameServer.start();
@@ -227,7 +244,7 @@ public final class NodeMain implements ServerProgram {
                         metrics::add,
                         peers)
                 .ifPresent(lines::add);
-        startConsole(parts, watch, loops).ifPresent(lines::add);
+        startConsole(parts, watch, loops, closing).ifPresent(lines::add);
         monitoring.watch(
                 () ->
                         founding.health()
@@ -290,7 +307,8 @@ public final class NodeMain implements ServerProgram {
                 "gRPC endpoint: " + ClusterPlan.inUrl(node.name()) + ':' + GrpcKeys.port(shared));
     }
 
-    private static Optional<String> startConsole(Parts parts, PlanWatch watch, EventLoops loops) {
+    private static Optional<String> startConsole(
+            Parts parts, PlanWatch watch, EventLoops loops, NodeClosing closing) {
         NodeSettings node = watch.settings();
         int port = node.given().intOf(NodeKeys.CONSOLE_PORT);
         if (port < 0) {
@@ -313,6 +331,7 @@ public final class NodeMain implements ServerProgram {
                                 config,
                                 () -> watch.settings().plan().nameServers(),
                                 loops.budget()));
+        closing.onTlsRequired(console::requireTls);
         // People type their passwords there, so it is https also if the port takes both.
         String scheme = config.tls().mode() == TlsMode.DISABLED ? "http" : "https";
         return Optional.of(

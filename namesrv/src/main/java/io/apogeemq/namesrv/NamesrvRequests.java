@@ -5,6 +5,7 @@ import static io.apogeemq.remoting.access.Permission.SERVER;
 import static io.apogeemq.remoting.access.Permission.SUPER_USER;
 import static io.apogeemq.remoting.code.RequestCode.ADD_WRITE_PERM_OF_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.BROKER_HEARTBEAT;
+import static io.apogeemq.remoting.code.RequestCode.CLOSE_NODE;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_KV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_NAMESRV;
 import static io.apogeemq.remoting.code.RequestCode.FOUND_CLUSTER;
@@ -92,6 +93,7 @@ record NamesrvRequests(
                 .on(REPORT_WAITING, clusters::noteWaiting, SERVER)
                 .on(GET_NODE_STATE, node, ANYBODY, admin)
                 .on(FOUND_CLUSTER, node, SUPER_USER, admin)
+                .on(CLOSE_NODE, node, SUPER_USER, admin)
                 .on(PUT_PLAN, node, SERVER, admin)
                 .on(REGISTER_BROKER, brokers::register, SERVER, registry)
                 .on(REGISTER_CHANGES, brokers::register, SERVER, registry)

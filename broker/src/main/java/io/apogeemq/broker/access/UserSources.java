@@ -1,6 +1,8 @@
 package io.apogeemq.broker.access;
 
 import io.apogeemq.broker.config.UserKeys;
+import io.apogeemq.common.access.AccessRules;
+import io.apogeemq.common.access.AddressSet;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.SecretFile;
 import io.apogeemq.common.access.User;
@@ -12,7 +14,9 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.KeyRing;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -78,6 +82,24 @@ public final class UserSources {
     /** Throws what the constructor would, and logs nothing. */
     public static void check(ConfigValues values) {
         new UserSources(values, AclFiles::loadQuietly);
+    }
+
+    /**
+     * The accounts of an ACL file, and of the folder {@code acl} beside it, as users.
+     *
+     * @throws MqException if there is no file, or one has an error
+     */
+    public static AccessRules accountsOf(Path main) {
+        List<AclFile> files = AclFiles.loadQuietly(main).current();
+        Map<String, User> users = new LinkedHashMap<>();
+        files.forEach(
+                file -> file.accounts().forEach(it -> users.putIfAbsent(it.name(), it.toUser())));
+        return AccessRules.of(
+                List.copyOf(users.values()),
+                AddressSet.of(
+                        files.stream()
+                                .flatMap(it -> it.whiteAddresses().patterns().stream())
+                                .toList()));
     }
 
     private static List<Secret> keysIn(Path file) {

@@ -12,6 +12,7 @@ import io.apogeemq.broker.config.UserKeys;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigSetting;
+import io.apogeemq.common.config.Lockdown;
 import io.apogeemq.remoting.access.SettingsChange;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -64,13 +65,16 @@ final class ConfigAdmin {
     private final LiveConfig config;
     private final RoleChange role;
     private final SetChanges ofSet;
+    private final Lockdown lockdown;
     private final Consumer<Duration> retentionCheck;
 
     ConfigAdmin(
             LiveConfig config,
             RoleChange role,
             SetChanges ofSet,
+            Lockdown lockdown,
             Consumer<Duration> retentionCheck) {
+        this.lockdown = requireNonNull(lockdown, "lockdown");
         this.retentionCheck = requireNonNull(retentionCheck, "retentionCheck");
         this.config = requireNonNull(config, "config");
         this.role = requireNonNull(role, "role");
@@ -87,6 +91,7 @@ final class ConfigAdmin {
                 exact.put(setting.key().name(), setting.text());
             }
         }
+        settings.putAll(lockdown.settings());
         settings.put(
                 ReplicationKeys.MIN_IN_SYNC_REPLICAS.name(), Integer.toString(config.minCopies()));
         if (!reply.rights().sightIn(request).isWhole()) {

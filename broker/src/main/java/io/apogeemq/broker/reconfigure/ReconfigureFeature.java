@@ -35,7 +35,9 @@ public final class ReconfigureFeature {
         FeatureHost host = core.host();
         var roleChange = new RoleChange(host.live(), follower::master, roles, host.machine());
         var ofSet = new SetChanges(host, stored, core.state().confirmations(), follower::followed);
-        var config = new ConfigAdmin(host.live(), roleChange, ofSet, retentionCheck);
+        var config =
+                new ConfigAdmin(
+                        host.live(), roleChange, ofSet, host.machine().lockdown(), retentionCheck);
         host.serve(
                 GET_BROKER_CONFIG,
                 config::show,

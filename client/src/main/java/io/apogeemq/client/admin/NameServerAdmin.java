@@ -13,6 +13,7 @@ import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.WritePermRequestHeader;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -148,6 +149,30 @@ public final class NameServerAdmin {
                 address,
                 RequestCode.RETIRE_BROKER_NAME,
                 new WritePermRequestHeader(brokerName));
+    }
+
+    /** Takes a broker out of the routes until it registers again. RocketMQ's NameServers do the same. */
+    public void unregister(String address, BrokerNode broker) {
+        var header =
+                new BrokerAddressHeader(
+                        broker.brokerName(), broker.address(), broker.cluster(), broker.brokerId());
+        ask(
+                "removing broker '" + broker.brokerName() + "' from the routes",
+                address,
+                RequestCode.UNREGISTER_BROKER,
+                out -> {
+                    header.write(out);
+                    out.put("force", "true");
+                });
+    }
+
+    /** Makes the NameServer's node give up these settings, which open it. */
+    public void closeNode(String address, List<String> keys) {
+        ask(
+                "closing the node",
+                address,
+                RequestCode.CLOSE_NODE,
+                out -> out.put("keys", String.join(",", keys)));
     }
 
     private Answer ask(String what, String address, int code, CommandHeader header) {

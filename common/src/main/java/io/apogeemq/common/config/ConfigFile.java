@@ -146,7 +146,7 @@ public final class ConfigFile {
     }
 
     /** Returns the file without the lines of some keys. */
-    ConfigFile without(Predicate<String> isKey) {
+    public ConfigFile without(Predicate<String> isKey) {
         List<Line> left = new ArrayList<>(content);
         List<Entry> typed = typedEntries();
         for (int i = typed.size() - 1; i >= 0; i--) {

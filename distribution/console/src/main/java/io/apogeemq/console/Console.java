@@ -138,6 +138,11 @@ public final class Console implements AutoCloseable {
         loops.close();
     }
 
+    /** Takes only HTTPS from now on. */
+    public void requireTls() {
+        loops.tls().enforce();
+    }
+
     Site site() {
         return entrance().anonymousSite();
     }

@@ -139,6 +139,16 @@ public final class NodeSettings {
         return new NodeSettings(folder, SCHEMA.update(given, Map.of(NodeKeys.NODES.name(), nodes)));
     }
 
+    /** As if the files lacked these keys. */
+    NodeSettings without(List<ConfigKey> keys) {
+        ConfigValues defaults = SCHEMA.resolver().resolve();
+        ConfigValues left = given;
+        for (ConfigKey key : keys) {
+            left = left.with(key, defaults);
+        }
+        return new NodeSettings(folder, left, recorded);
+    }
+
     /** The same files under another plan. */
     public NodeSettings with(Plan other) {
         return new NodeSettings(folder, given, other);
@@ -235,6 +245,8 @@ public final class NodeSettings {
                                 namesrvConfig(
                                         "controller",
                                         Map.of(
+                                                AccessKeys.TRUSTED_SERVER_ADDRESSES.name(),
+                                                "",
                                                 "controllerDLegerPeers",
                                                 plan.controllerPeers(),
                                                 "controllerDLegerSelfId",

@@ -4,6 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Futures;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.HostNames;
@@ -122,6 +123,12 @@ public final class PlanWatch implements AutoCloseable {
         }
     }
 
+    /** Servers that start from now on lack these settings. Returns what they get. */
+    synchronized NodeSettings unset(List<ConfigKey> keys) {
+        node = node.without(keys);
+        return node;
+    }
+
     /** The listener runs when the node has taken another plan. */
     void onChange(Runnable listener) {
         onChange = listener;
@@ -205,7 +212,7 @@ public final class PlanWatch implements AutoCloseable {
     }
 
     /** The plan is saved before any server acts on it. */
-    private void follow() {
+    private synchronized void follow() {
         Plan plan = newest.get();
         if (!plan.isRecorded()) {
             replacements.successor(node).ifPresent(this::endAsReplaced);

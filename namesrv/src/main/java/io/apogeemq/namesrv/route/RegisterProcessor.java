@@ -344,7 +344,9 @@ public final class RegisterProcessor {
         BrokerAddressHeader header = request.fields().as(BrokerAddressHeader.class);
         BrokerAddress address = new BrokerAddress(header.clusterName(), header.brokerAddr());
         boolean isOwn = routes.isRegisteredOver(reply.connection(), address);
-        if (isOwn && routes.remove(address, header.brokerName())) {
+        // Only an operator who retires the broker says "force".
+        if ((isOwn || (request.fields().booleanOr("force", false) && reply.rights().isSigned()))
+                && routes.remove(address, header.brokerName())) {
             log.info(
                     "broker removed cluster={} broker={} id={} address={} reason=unregistered",
                     header.clusterName(),

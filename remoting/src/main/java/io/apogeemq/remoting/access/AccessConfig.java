@@ -28,6 +28,7 @@ import java.util.TreeSet;
  * @param unsignedCodes requests that need no signature
  * @param unruledCodes requests that need no rule
  * @param clients all while access control is on, or only logs
+ * @param tolerated who is served without a right while it only logs
  */
 public record AccessConfig(
         boolean isEnabled,
@@ -41,6 +42,7 @@ public record AccessConfig(
         Set<Integer> unruledCodes,
         AddressSet adminAddresses,
         ClientAddresses clients,
+        ClientAddresses tolerated,
         AddressSet trustedServerAddresses,
         boolean audits) {
 
@@ -88,11 +90,11 @@ public record AccessConfig(
 
     /** One line that says what is open to whom. */
     public String summary() {
-        return summary(isLogOnly);
+        return summary(isLogOnly, trustedServerAddresses);
     }
 
-    /** @param onlyLogs the mode now, which may have changed since the start */
-    String summary(boolean onlyLogs) {
+    /** With the mode and the trusted servers of now, which may have changed since the start. */
+    String summary(boolean onlyLogs, AddressSet trusted) {
         String admins =
                 "changes only from "
                         + (adminAddresses.equals(ClientAddresses.NEARBY)
@@ -104,17 +106,26 @@ public record AccessConfig(
                     + (adminAddresses.equals(ClientAddresses.NEARBY) ? "" : "; " + admins);
         }
         if (onlyLogs) {
-            return "access control only logs: anybody may send and read, " + admins;
+            return "access control only logs: "
+                    + (tolerated == ClientAddresses.ALL
+                            ? "anybody may send and read"
+                            : tolerated.summary())
+                    + ", "
+                    + admins;
         }
         return "access control is on: "
                 + (authorizes
                         ? "users may do what their rules allow"
                         : "every user may do all that needs no super user")
-                + exceptions();
+                + exceptions(trusted);
     }
 
     /** What is open although access control is on, as clauses that continue a sentence. */
     public String exceptions() {
+        return exceptions(trustedServerAddresses);
+    }
+
+    private String exceptions(AddressSet trusted) {
         List<String> parts = new ArrayList<>(List.of(""));
         if (!unsignedCodes.isEmpty()) {
             parts.add("requests " + new TreeSet<>(unsignedCodes) + " need no signature");
@@ -122,8 +133,8 @@ public record AccessConfig(
         if (authorizes && !unruledCodes.isEmpty()) {
             parts.add("requests " + new TreeSet<>(unruledCodes) + " need no rule");
         }
-        if (!trustedServerAddresses.isEmpty()) {
-            parts.add("servers at " + trustedServerAddresses + " need no signature");
+        if (!trusted.isEmpty()) {
+            parts.add("servers at " + trusted + " need no signature");
         }
         if (aclEnable) {
             parts.add("the white addresses of plain_acl.yml need no signature");
@@ -159,6 +170,9 @@ public record AccessConfig(
                     codes(AccessKeys.AUTHORIZATION_WHITELIST),
                     admins.isEmpty() ? ClientAddresses.NEARBY : admins,
                     isEnabled ? ClientAddresses.ALL : ClientAddresses.of(values),
+                    values.text(AccessKeys.CLIENT_ADDRESSES).isEmpty()
+                            ? ClientAddresses.ALL
+                            : ClientAddresses.of(values),
                     AddressSet.parse(values.text(AccessKeys.TRUSTED_SERVER_ADDRESSES)),
                     values.isSet(AccessKeys.AUDIT_LOG)
                             ? values.bool(AccessKeys.AUDIT_LOG)

@@ -69,7 +69,8 @@ public final class AccessKeys {
                     .build();
     public static final ConfigKey CLIENT_ADDRESSES =
             addresses("clientAddresses")
-                    .means("Without access control: further addresses that may send and read.")
+                    .means(
+                            "Without access control: further addresses that may send and read. With accessLogOnly, setting it keeps all others out.")
                     .build();
     public static final ConfigKey SERVE_PRIVATE_NETWORKS =
             ConfigKey.bool("servePrivateNetworks")
@@ -81,7 +82,7 @@ public final class AccessKeys {
             addresses("trustedServerAddresses")
                     .means(
                             "With access control: servers that need no signature, such as RocketMQ's"
-                                    + " slaves.")
+                                    + " slaves. On a node, they can only register with its NameServer.")
                     .build();
     public static final ConfigKey TRUSTED_BALANCER_ADDRESSES =
             addresses("trustedBalancerAddresses")

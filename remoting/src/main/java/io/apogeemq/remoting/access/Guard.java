@@ -7,6 +7,7 @@ import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.common.config.Lockdown;
 import io.apogeemq.remoting.access.PasswordTurns.Lane;
 import io.apogeemq.remoting.access.Permission.Kind;
 import io.apogeemq.remoting.access.Sender.Proof;
@@ -43,7 +44,7 @@ import java.util.function.UnaryOperator;
  * <pre>
  * access control   sends, pulls, reads       changes, backups, requests of servers
  * off              {@link ClientAddresses}   those among adminAddresses
- * only logs        anybody                   whoever is allowed, and adminAddresses
+ * only logs        anybody, or those named   whoever is allowed, and adminAddresses
  * on               whoever is allowed        whoever is allowed
  * </pre>
  *
@@ -73,6 +74,15 @@ public final class Guard implements AutoCloseable {
                     + Forwarded.MAX_AGE.toHours()
                     + " hours from the time of the broker";
 
+    /** What Apache's brokers send to a NameServer. */
+    private static final Set<Integer> REGISTRATION =
+            Set.of(
+                    RequestCode.REGISTER_BROKER,
+                    RequestCode.UNREGISTER_BROKER,
+                    RequestCode.BROKER_HEARTBEAT,
+                    RequestCode.QUERY_DATA_VERSION,
+                    RequestCode.REGISTER_TOPIC_IN_NAMESRV);
+
     private static final Duration PAUSE_AFTER_WRONG = Duration.ofMillis(100);
     private static final int LANES_PER_ADDRESS = 32;
 
@@ -86,6 +96,7 @@ public final class Guard implements AutoCloseable {
     private final String cluster;
     private final Clock clock;
     private final Optional<TlsServer> tls;
+    private final Lockdown lockdown;
     private final Authenticator authenticator;
     private final PasswordTurns turns;
     private final AuditLog audit;
@@ -117,6 +128,7 @@ public final class Guard implements AutoCloseable {
             String cluster,
             Clock clock,
             Optional<TlsServer> tls,
+            Lockdown lockdown,
             IntFunction<Workers> auditThread) {
         this.config = config;
         this.isLogOnly = isLogOnly;
@@ -124,6 +136,7 @@ public final class Guard implements AutoCloseable {
         this.cluster = cluster;
         this.clock = clock;
         this.tls = tls;
+        this.lockdown = lockdown;
         this.oldPasswords = new OldPasswordUses(clock);
         this.authenticator = new Authenticator(config);
         this.turns = new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, clock);
@@ -292,7 +305,9 @@ public final class Guard implements AutoCloseable {
         if (signer != null) {
             return signer;
         }
-        if (permission.isForServers() && config.trustedServerAddresses().contains(from)) {
+        if (permission.isForServers()
+                && trustedServers().contains(from)
+                && (!lockdown.trustsOnlyRegistrations() || REGISTRATION.contains(request.code()))) {
             return Sender.nameless(Proof.SERVER_ADDRESS, from, false);
         }
         return stranger(request.code(), name, from, false, peer, now);
@@ -341,7 +356,7 @@ public final class Guard implements AutoCloseable {
     /** Null if the signature may be checked now. Whoever needs no password does not wait. */
     private Lane slowed(String name, IpAddress from, AccessRules now) {
         Lane lane = turns.slowed(name, from);
-        if (lane == null || isLogOnly() || now.whiteAddresses().contains(from)) {
+        if (lane == null || tolerates(from) || now.whiteAddresses().contains(from)) {
             return null;
         }
         return now.user(name).filter(it -> it.whiteAddresses().contains(from)).isPresent()
@@ -350,7 +365,7 @@ public final class Guard implements AutoCloseable {
     }
 
     private void countWrong(String name, IpAddress from, Signers peer, AccessRules now) {
-        if (!name.isEmpty() && !isLogOnly()) {
+        if (!name.isEmpty() && !tolerates(from)) {
             peer.missed();
             turns.countWrong(name, now.user(name).isPresent(), from);
         }
@@ -366,7 +381,7 @@ public final class Guard implements AutoCloseable {
         if (now.whiteAddresses().contains(from)) {
             return Sender.nameless(Proof.WHITE_ADDRESS, from, isForwarded);
         }
-        if (!name.isEmpty() && !isLogOnly() && mayLackUsers.getAsBoolean()) {
+        if (!name.isEmpty() && !tolerates(from) && mayLackUsers.getAsBoolean()) {
             // Only the secrets that this server has could be guessed here.
             if (now.user(name).isPresent() || authenticator.isNameOfServer(name)) {
                 countWrong(name, from, peer, now);
@@ -383,7 +398,7 @@ public final class Guard implements AutoCloseable {
 
     private Sender unproven(
             int code, String claimed, IpAddress from, boolean isForwarded, String why) {
-        boolean refuses = !isLogOnly();
+        boolean refuses = !tolerates(from);
         audit.refused(refuses, claimed, from, code, why);
         if (refuses) {
             refusedClient.note(claimed, from, code, isForwarded, why);
@@ -420,9 +435,15 @@ public final class Guard implements AutoCloseable {
         return isKnownServer(from) || isOpenTo(from);
     }
 
+    private AddressSet trustedServers() {
+        return lockdown.has(AccessKeys.TRUSTED_SERVER_ADDRESSES)
+                ? AddressSet.NONE
+                : config.trustedServerAddresses();
+    }
+
     private boolean isKnownServer(IpAddress from) {
         return config.isEnabled()
-                && (config.trustedServerAddresses().contains(from)
+                && ((trustedServers().contains(from) && !lockdown.trustsOnlyRegistrations())
                         || rules().whiteAddresses().contains(from));
     }
 
@@ -457,7 +478,7 @@ public final class Guard implements AutoCloseable {
                 config.authorizes(),
                 bindAddress,
                 config.adminAddresses().patterns(),
-                config.trustedServerAddresses().patterns(),
+                trustedServers().patterns(),
                 rules().whiteAddresses().patterns(),
                 config.innerCredentials().isPresent(),
                 config.audits(),
@@ -465,7 +486,7 @@ public final class Guard implements AutoCloseable {
                 refusals(),
                 tls.filter(it -> it.mode() == TlsMode.ENFORCING).isPresent(),
                 tls.flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
-                config.summary(isLogOnly()));
+                config.summary(isLogOnly(), trustedServers()));
     }
 
     /** Whom the server would refuse if it were closed. */
@@ -520,7 +541,8 @@ public final class Guard implements AutoCloseable {
      */
     void deny(Sender sender, int code, Permission permission, String needs, String shownNeeds) {
         boolean refuses =
-                !isLogOnly() || (permission.isRestricted() && !admins.contains(sender.address()));
+                !tolerates(sender.address())
+                        || (permission.isRestricted() && !admins.contains(sender.address()));
         audit.refused(refuses, sender.name(), sender.address(), code, "needs " + needs);
         if (refuses) {
             refusedClient.note(
@@ -546,8 +568,13 @@ public final class Guard implements AutoCloseable {
         return config.authorizes() && !contains(unruledCodes, code);
     }
 
-    boolean isLogOnly() {
+    private boolean isLogOnly() {
         return isLogOnly.getAsBoolean();
+    }
+
+    /** Whether what would be refused to this address is only logged. */
+    boolean tolerates(IpAddress from) {
+        return isLogOnly() && config.tolerated().contains(from);
     }
 
     String cluster() {

@@ -184,9 +184,14 @@ public final class Rights {
         return sender.proof() == Proof.USER && sender.secret() != null && isSuper(current());
     }
 
+    /** Whether the sender has shown a password. */
+    public boolean isSigned() {
+        return sender.secret() != null;
+    }
+
     /** Whether the user has been deleted or disabled since, or has lost the secret. */
     public boolean isRevoked() {
-        return !isUnlimited() && !guard().isLogOnly() && current() == null;
+        return !isUnlimited() && !guard().tolerates(sender.address()) && current() == null;
     }
 
     // ---- topics and groups
@@ -262,7 +267,7 @@ public final class Rights {
 
     /** Whether the sender may still be handed a message of this topic; logs nothing. */
     public boolean mayUse(String topic, List<Action> anyOf) {
-        return allowsTopic(topic, anyOf) || guard().isLogOnly();
+        return allowsTopic(topic, anyOf) || guard().tolerates(sender.address());
     }
 
     /** Whether {@link #requireReading} would pass; logs nothing. */
@@ -272,7 +277,7 @@ public final class Rights {
 
     /** Whether the sender may still be a member of this group; logs nothing. */
     public boolean mayJoin(String group) {
-        return allows(ResourceType.GROUP, group, SUB) || guard().isLogOnly();
+        return allows(ResourceType.GROUP, group, SUB) || guard().tolerates(sender.address());
     }
 
     public void requireCluster(List<Action> anyOf) {
@@ -291,7 +296,7 @@ public final class Rights {
     /** What lists may show. */
     public Sight sight() {
         if (isUnlimited()
-                || guard().isLogOnly()
+                || guard().tolerates(sender.address())
                 || allows(ResourceType.CLUSTER, guard().cluster(), GET)) {
             return Sight.WHOLE;
         }
@@ -411,7 +416,7 @@ public final class Rights {
         return switch (sender.proof()) {
             case NONE -> false;
             case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
-            case TOLERATED -> guard().isLogOnly();
+            case TOLERATED -> guard().tolerates(sender.address());
             case USER, WHITE_ADDRESS -> guard().rules().whiteAddresses().contains(sender.address());
         };
     }
@@ -438,7 +443,7 @@ public final class Rights {
 
     /** A client that would be refused may send at full speed in log-only mode: that builds no texts. */
     private boolean isWorthTelling(List<Action> anyOf, String name) {
-        return !guard().isLogOnly()
+        return !guard().tolerates(sender.address())
                 || permission.isRestricted()
                 || guard().isNews(sender, code, 31 * anyOf.get(0).ordinal() + name.hashCode());
     }

@@ -1024,6 +1024,9 @@ public final class RequestCode {
     /** Ours: makes exactly those of a {@code ControllerList} the controllers. */
     public static final int SET_CONTROLLERS = 30_436;
 
+    /** Ours: a node gives up the settings that open it, at once and for good. Field: {@code keys}, separated by commas. */
+    public static final int CLOSE_NODE = 30_437;
+
     /** Ours: a slave on a node passes changed settings of its replica set to the master. The body is that of UPDATE_BROKER_CONFIG. */
     public static final int STORE_SETTINGS = 30_440;
 

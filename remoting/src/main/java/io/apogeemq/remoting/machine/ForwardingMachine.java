@@ -5,6 +5,7 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.common.config.Lockdown;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -121,5 +122,10 @@ public abstract class ForwardingMachine implements Machine {
     @Override
     public void knock(String address, Duration timeout) throws IOException {
         inner.knock(address, timeout);
+    }
+
+    @Override
+    public Lockdown lockdown() {
+        return inner.lockdown();
     }
 }

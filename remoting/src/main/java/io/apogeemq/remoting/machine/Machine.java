@@ -5,6 +5,7 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.common.config.Lockdown;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.client.Caller;
@@ -99,7 +100,13 @@ public interface Machine extends Loops {
                 cluster,
                 clock(),
                 tls(),
+                lockdown(),
                 queued -> workers("audit", 1, queued));
+    }
+
+    /** What all servers on this machine have given up. */
+    default Lockdown lockdown() {
+        return new Lockdown();
     }
 
     /** One thread for short tasks. */

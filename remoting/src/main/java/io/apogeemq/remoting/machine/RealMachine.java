@@ -6,6 +6,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Daemons;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.common.config.Lockdown;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.HostAndPort;
@@ -132,5 +133,10 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    @Override
+    public Lockdown lockdown() {
+        return ioThreads.lockdown();
     }
 }

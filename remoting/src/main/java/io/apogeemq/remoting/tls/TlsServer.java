@@ -12,6 +12,8 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
@@ -59,9 +61,12 @@ public final class TlsServer implements AutoCloseable {
     private final OpenHandshakes handshakes;
     private final PlaintextPeers plaintext = new PlaintextPeers(Clock.SYSTEM);
 
+    private final Set<Channel> inPlaintext;
     private final BoundedExecutor workers;
     private final LogThrottle failures = new LogThrottle(LOG_INTERVAL, Clock.SYSTEM);
     private volatile BiConsumer<SocketAddress, String> onRefusal = (peer, reason) -> {};
+    private volatile boolean isEnforced;
+    private volatile int unwatchedPort;
     private ServerContexts contexts; // guarded by this; null: not needed so far
 
     public TlsServer(TlsSettings settings) {
@@ -76,6 +81,7 @@ public final class TlsServer implements AutoCloseable {
 
     TlsServer(TlsSettings settings, Duration handshakeTimeout, int maxHandshakes, int cores) {
         this.original = null;
+        this.inPlaintext = ConcurrentHashMap.newKeySet();
         this.settings = settings.server();
         this.ownCertificate = new OwnCertificate(settings);
         this.handshakeTimeout = handshakeTimeout;
@@ -87,6 +93,7 @@ public final class TlsServer implements AutoCloseable {
 
     private TlsServer(TlsServer original) {
         this.original = original;
+        this.inPlaintext = original.inPlaintext;
         this.settings = original.settings;
         this.ownCertificate = original.ownCertificate;
         this.handshakeTimeout = original.handshakeTimeout;
@@ -109,16 +116,35 @@ public final class TlsServer implements AutoCloseable {
         return plaintext.seen();
     }
 
+    /** Leaves the connections to one port out of {@link #plaintextPeers}. */
+    public void ignorePlaintextOn(int port) {
+        unwatchedPort = port;
+    }
+
     /** Counts it until it closes. */
     void notePlaintext(Channel channel) {
-        if (Balancers.clientOf(channel) instanceof InetSocketAddress peer) {
+        inPlaintext.add(channel);
+        channel.closeFuture().addListener(closed -> inPlaintext.remove(channel));
+        if (mode() == TlsMode.ENFORCING) { // since its first byte was judged
+            channel.close();
+        } else if (Balancers.clientOf(channel) instanceof InetSocketAddress peer
+                && !(channel.localAddress() instanceof InetSocketAddress own
+                        && own.getPort() == unwatchedPort)) {
             plaintext.connected(peer.getAddress());
             channel.closeFuture().addListener(closed -> plaintext.left(peer.getAddress()));
         }
     }
 
+    /** Takes only TLS from now on, and closes the connections without it. Call it on the original. */
+    public void enforce() {
+        isEnforced = true;
+        inPlaintext.forEach(Channel::close);
+    }
+
     public TlsMode mode() {
-        return settings.mode();
+        return (original == null ? this : original).isEnforced
+                ? TlsMode.ENFORCING
+                : settings.mode();
     }
 
     /**

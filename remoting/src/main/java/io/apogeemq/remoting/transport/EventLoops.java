@@ -4,6 +4,7 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.SharedThreads;
+import io.apogeemq.common.config.Lockdown;
 import io.apogeemq.remoting.balancer.Balancers;
 import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.tls.ClientTls;
@@ -71,6 +72,7 @@ public final class EventLoops implements AutoCloseable {
     private final ProcessWatch watch;
     private final Balancers balancers;
     private final TlsServer tls;
+    private final Lockdown lockdown;
     private final ClientTls clientTls;
     private final Optional<TlsClient> tlsClient;
     private EventLoops control; // guarded by this; null: not needed so far
@@ -117,6 +119,7 @@ public final class EventLoops implements AutoCloseable {
                                 watch.refusals()
                                         .countConnection(
                                                 Stake.PROGRESS, "PROXY_PROTOCOL", peer, reason));
+        this.lockdown = new Lockdown();
         this.tls = new TlsServer(tlsSettings);
         tls.onRefusal(
                 (peer, reason) ->
@@ -157,6 +160,7 @@ public final class EventLoops implements AutoCloseable {
         this.balancers = owner.balancers;
         this.clientTls = owner.clientTls;
         this.budget = budget;
+        this.lockdown = owner.lockdown;
         this.tls = tls;
         this.tlsClient = tlsClient;
     }
@@ -259,6 +263,11 @@ public final class EventLoops implements AutoCloseable {
     /** The load balancers in front of the ports that are served on these threads. */
     public Balancers balancers() {
         return balancers;
+    }
+
+    /** What all servers of the process have given up. */
+    public Lockdown lockdown() {
+        return lockdown;
     }
 
     /** TLS of the ports that are served on these threads. */

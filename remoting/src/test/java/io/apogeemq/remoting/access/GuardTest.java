@@ -314,6 +314,27 @@ class GuardTest {
     }
 
     @Test
+    void logOnlyModeServesOnlyTheClientAddressesIfAnyAreNamed() {
+        start(ON, "clientAddresses=10.1.0.0/16", "servePrivateNetworks=false");
+        server.isLogOnly = true;
+
+        assertTrue(server.guard.tolerates(IpAddress.parse("10.1.2.3")));
+        assertFalse(server.guard.tolerates(IpAddress.parse("10.2.2.3")));
+    }
+
+    @Test
+    void aLockdownEndsTheTrustInServerAddresses() {
+        start(ON, "trustedServerAddresses=127.0.0.1");
+        assertPasses(server.call(NONE, REGISTER_BROKER, "orders"));
+
+        server.loops.lockdown().add(AccessKeys.TRUSTED_SERVER_ADDRESSES, "");
+
+        assertEquals(
+                ResponseCode.NO_PERMISSION, server.call(NONE, REGISTER_BROKER, "orders").code());
+        assertEquals(List.of(), server.guard.state("").trustedServerAddresses());
+    }
+
+    @Test
     void aStrangerKeepsNothingWhenLogOnlyModeEnds() {
         start(ON);
         server.isLogOnly = true;
