@@ -46,6 +46,7 @@ final class DefaultClientsScenario {
     private static final boolean IS_GUEST = Boolean.getBoolean("traffic.guest");
     private static final int BESIDE = Integer.getInteger("traffic.besideApache", 0); // its release
     private static final boolean IS_TIMED = Boolean.getBoolean("traffic.timed");
+    private static final String NAMESPACE = System.getProperty("traffic.namespace");
     private static final MessageQueueSelector BY_KEY =
             (queues, message, key) -> queues.get((Integer) key % queues.size());
 
@@ -150,10 +151,15 @@ final class DefaultClientsScenario {
     }
 
     private void sendBatches() {
-        Message filler = message("packed", Diary.FILLER.getBytes(UTF_8));
+        byte[] filler = Diary.FILLER.getBytes(UTF_8);
         diary.repeat(
                 "batch",
-                (body, key) -> checked(producer.send(List.of(filler, message("packed", body)))));
+                (body, key) ->
+                        checked(
+                                producer.send(
+                                        List.of(
+                                                message("packed", filler),
+                                                message("packed", body)))));
     }
 
     private void consumeOtherKinds() throws Exception {
@@ -237,7 +243,11 @@ final class DefaultClientsScenario {
     }
 
     /** The producer has connections of its own, since consumers also send heartbeats to slaves. */
+    @SuppressWarnings("deprecation") // the namespaces of 4.9
     private void configure(ClientConfig client, String instance) {
+        if (NAMESPACE != null && !instance.equals("replies")) {
+            client.setNamespace(NAMESPACE);
+        }
         client.setNamesrvAddr(bench.nameServers());
         client.setInstanceName(prefix + instance);
         client.setPollNameServerInterval(intervalMillis);
@@ -366,21 +376,33 @@ final class DefaultClientsScenario {
         new Thread(poll, "poll-" + member).start();
     }
 
+    /** A client would put its namespace before the topic of replies. */
+    private DefaultMQProducer replying() throws Exception {
+        if (NAMESPACE == null) {
+            return producer;
+        }
+        var plain = new DefaultMQProducer(prefix + "replies", bench.user().hook());
+        configure(plain, "replies");
+        plain.start();
+        return plain;
+    }
+
     private void startReplier() throws Exception {
+        DefaultMQProducer replying = replying();
         DefaultMQPushConsumer consumer = consumer("replier", 1, "requests");
         consumer.registerMessageListener(
                 (MessageListenerConcurrently)
                         (messages, context) -> {
                             got(messages, "replier", 1);
-                            messages.forEach(this::reply);
+                            messages.forEach(it -> reply(replying, it));
                             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
                         });
         consumer.start();
     }
 
-    private void reply(MessageExt request) {
+    private static void reply(DefaultMQProducer replying, MessageExt request) {
         try {
-            producer.send(MessageUtil.createReplyMessage(request, request.getBody()));
+            replying.send(MessageUtil.createReplyMessage(request, request.getBody()));
         } catch (Exception e) { // the request times out, and that is counted
             System.err.println(System.currentTimeMillis() + " no reply: " + e);
         }

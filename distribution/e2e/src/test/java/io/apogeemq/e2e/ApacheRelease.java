@@ -73,6 +73,31 @@ public enum ApacheRelease {
         return process;
     }
 
+    /** The proxy of 5.5 in cluster mode, once it says that it has started. */
+    public static OsProcess proxy(
+            Host host, Path folder, List<String> javaOptions, String nameServers, String json) {
+        List<String> command =
+                QuickJvm.command("-Xmx320m", "-Duser.home=" + folder.resolve("home"));
+        command.addAll(javaOptions);
+        command.addAll(
+                List.of(
+                        "-cp",
+                        Peer.proxyClassPath(),
+                        "org.apache.rocketmq.proxy.ProxyStartup",
+                        "-pm",
+                        "cluster",
+                        "-n",
+                        nameServers,
+                        "-pc",
+                        ApacheBroker.config(folder, "proxy.json", List.of(json)).toString()));
+        command.addAll(0, host.launcher());
+        OsProcess process =
+                OsProcess.start(
+                        "proxy", folder, Map.of("ROCKETMQ_HOME", folder.toString()), command);
+        process.awaitStart(line -> line.contains("startup successfully"), "that it has started");
+        return process;
+    }
+
     /** Writes the files that a server needs in its home, and returns the options of its JVM. */
     List<String> prepare(Path home) {
         Path built = Path.of(System.getProperty(property, property));

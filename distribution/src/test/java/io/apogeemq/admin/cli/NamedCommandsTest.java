@@ -113,6 +113,7 @@ class NamedCommandsTest {
                         "toOrigin", // an option of dlqRedrive
                         // of migrateCheck: an option, and the files and settings of Apache's broker
                         "forStore",
+                        "switchFrom",
                         "brokerIdentity",
                         "epochFileCheckpoint",
                         "storePathBrokerIdentity",

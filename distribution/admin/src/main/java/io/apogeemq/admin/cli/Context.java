@@ -12,6 +12,7 @@ import io.apogeemq.remoting.tls.ClientTls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,12 @@ public final class Context {
     /** The key with the addresses of Apache's brokers that run beside the nodes. */
     public static final String OLD_BROKERS = "oldBrokerAddr";
 
+    /** The key that has those addresses from the moment at which nothing needs these brokers any more. */
+    public static final String RETIRED_BROKERS = "oldRetiredAddr";
+
+    /** The key with the addresses of Apache's NameServers. */
+    public static final String OLD_NAME_SERVERS = "oldNamesrvAddr";
+
     private static final int MAX_BYTES = 64 * 1024;
 
     /** The keys that name files, each with the variable that means the same. */
@@ -53,6 +60,8 @@ public final class Context {
                                     "secretKey",
                                     "securityToken",
                                     OLD_BROKERS,
+                                    RETIRED_BROKERS,
+                                    OLD_NAME_SERVERS,
                                     "oldAccessKey",
                                     "oldSecretKey",
                                     "oldTls"),
@@ -179,24 +188,38 @@ public final class Context {
 
     /** The addresses of Apache's brokers that run beside the nodes; usually none. */
     public List<String> oldBrokers() {
-        return ClusterPlan.split(value(OLD_BROKERS).orElse(""));
+        return oldServers(OLD_BROKERS);
     }
 
-    /** Lets connections reach those with their own user, and without the nodes' certificates. */
+    /** The addresses under one of the keys for Apache's servers. */
+    public List<String> oldServers(String key) {
+        return ClusterPlan.split(value(key).orElse(""));
+    }
+
+    /** How Apache's servers are reached. */
+    public ClientTls oldTls() {
+        return oldTls(value("oldTls").orElse("off"), folder());
+    }
+
+    /** @param mode a value of {@code oldTls} */
+    public static ClientTls oldTls(String mode, Path folder) {
+        return switch (mode) {
+            case "off" -> ClientTls.OFF;
+            case "unverified" -> ClientTls.unverified();
+            default -> ClientTls.trusting(folder.resolve(mode)).withoutHostNameCheck();
+        };
+    }
+
+    /** Lets connections reach the old brokers with their own user, and without the nodes' certificates. */
     public void reachOldBrokers(ClientConnections.Builder connections) {
-        if (oldBrokers().isEmpty()) {
+        Set<String> old = new HashSet<>(oldBrokers());
+        old.addAll(oldServers(RETIRED_BROKERS));
+        if (old.isEmpty()) {
             return;
         }
-        String mode = value("oldTls").orElse("off");
-        ClientTls tls =
-                switch (mode) {
-                    case "off" -> ClientTls.OFF;
-                    case "unverified" -> ClientTls.unverified();
-                    default -> ClientTls.trusting(folder().resolve(mode)).withoutHostNameCheck();
-                };
         connections.otherBrokers(
-                Set.copyOf(oldBrokers()),
-                tls,
+                old,
+                oldTls(),
                 value("oldAccessKey")
                         .map(it -> new Credentials(it, value("oldSecretKey").orElseThrow()))
                         .orElse(Credentials.NONE));

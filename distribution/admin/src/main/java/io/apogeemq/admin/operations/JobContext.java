@@ -28,6 +28,11 @@ public interface JobContext {
     /** Tells of progress. An operator may have to act on it, so it is never left out. */
     void say(String text);
 
+    /** The same for what matters only to an operator who follows this one job. */
+    default void detail(String text) {
+        say(text);
+    }
+
     void warn(String text);
 
     /** Tells the result, for programs and for people. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
@@ -45,6 +46,7 @@ class MigrateCheckTest {
     private volatile String slaves = "";
     private volatile String producer = "127.0.0.1";
     private volatile String second = address;
+    private volatile boolean isGuarded;
 
     @BeforeEach
     void start() {
@@ -64,7 +66,18 @@ class MigrateCheckTest {
                         .on(RequestCode.GET_BROKER_CLUSTER_INFO, answering(brokers))
                         .on(
                                 RequestCode.GET_BROKER_CONFIG,
-                                answering(() -> settings.replace(' ', '\n')))
+                                (request, reply) -> {
+                                    if (isGuarded) {
+                                        reply.fail(
+                                                ResponseCode.NO_PERMISSION,
+                                                "No accessKey is configured");
+                                    } else {
+                                        reply.succeed(
+                                                null,
+                                                settings.replace(' ', '\n')
+                                                        .getBytes(StandardCharsets.UTF_8));
+                                    }
+                                })
                         .on(
                                 RequestCode.GET_ALL_PRODUCER_INFO,
                                 answering(
@@ -120,6 +133,7 @@ class MigrateCheckTest {
         "'storePathCommitLog=/a,/b', , 4, live refused",
         "listenPort=x maxHashSlotNum=900000000, , 4, live refused refused",
         "enableDLegerCommitLog=true dLegerGroup=a brokerId=-1, , 0, dledger",
+        "fetchNamesrvAddrByAddressServer=true, , 4, live restart",
         "brokerId=0, message.type=LITE, 0, live",
         "brokerId=0, message.type=PRIORITY, 0, live"
     })
@@ -137,6 +151,7 @@ class MigrateCheckTest {
         return CommandLineRun.json(run).arrayOrEmpty("findings").toObjects(it -> it).stream()
                 .filter(it -> it.requireString("kind").equals("safer-default") == areSaferDefaults)
                 .map(it -> it.requireObject("facts").requireString("case"))
+                .filter(it -> !it.equals("nodes"))
                 .sorted()
                 .collect(Collectors.joining(" "));
     }
@@ -201,6 +216,24 @@ class MigrateCheckTest {
 
             assertTrue(run.out().contains("ok: settings"), run::toString);
         }
+    }
+
+    @Test
+    void recommendsNodesFirst() {
+        String out = check().out();
+
+        assertTrue(out.matches("(?s).*we recommend nodes.*--switchFrom.*configured roles.*"), out);
+    }
+
+    @Test
+    void failsIfAccessControlLetsItCheckNothing() {
+        isGuarded = true;
+
+        CommandLineRun run = check();
+
+        assertEquals("", run.out());
+        assertTrue(run.err().contains("--credentials FILE"), run::toString);
+        assertEquals(1, run.exitCode());
     }
 
     @Test

@@ -18,13 +18,13 @@ class ProceduresTest {
 
         assertEquals(
                 Set.of(
-                        "beside",
-                        "register",
-                        "only-nodes",
-                        "switch-topic",
+                        "switch-init",
+                        "switch-prepare",
+                        "switch-only-nodes",
+                        "switch-all",
+                        "switch-ordered",
                         "switch-topic-back",
-                        "drain-old",
-                        "close",
+                        "switch-finish",
                         "set-up",
                         "connect",
                         "add-team",

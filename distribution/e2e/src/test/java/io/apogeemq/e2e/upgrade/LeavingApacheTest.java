@@ -207,7 +207,7 @@ class LeavingApacheTest {
         try {
             assertBlocked("'old' has no master", "--ignoreMaster old");
             assertEquals(1, run("switchCheck", "--registered", "--wait", "1").exitCode());
-            CommandLineRun moved = run("topicSwitch", "-t", "Fresh", "--dryRun");
+            CommandLineRun moved = run("topicSwitch", "-t", "Fresh", "--back", "--dryRun");
             assertTrue(moved.err().contains("'old' has no master"), moved::toString);
 
             options.addAll(List.of("--ignoreMaster", "old"));

@@ -76,6 +76,7 @@ import io.apogeemq.admin.cli.migrate.CloseCheck;
 import io.apogeemq.admin.cli.migrate.Migrate;
 import io.apogeemq.admin.cli.migrate.MigrateCheck;
 import io.apogeemq.admin.cli.migrate.SwitchCheck;
+import io.apogeemq.admin.cli.migrate.SwitchFinish;
 import io.apogeemq.admin.cli.pipe.ConsumeCommand;
 import io.apogeemq.admin.cli.pipe.ProduceCommand;
 import io.apogeemq.admin.cli.salvage.SalvageCommand;
@@ -171,6 +172,7 @@ public final class AllCommands implements CommandList {
                 Migrate.command(),
                 TopicSwitch.command(),
                 SwitchCheck.command(),
+                SwitchFinish.command(),
                 CloseCheck.command(),
                 StatsAll.command(),
                 BrokerStatus.ofSettings(),

@@ -43,8 +43,9 @@ record PlanCommand(Session session, String name, String topic, String goal) {
     /**
      * @param candidates brokers that have the plan if there is one
      * @param newPlan checks that the goal can be reached, and changes nothing
+     * @return what it has told the operator
      */
-    void run(
+    Outcome run(
             Collection<String> candidates,
             Supplier<GrowthPlan> newPlan,
             Function<RecordedPlan, Operation> operationOf) {
@@ -56,28 +57,27 @@ record PlanCommand(Session session, String name, String topic, String goal) {
         }
         Optional<RecordedPlan> found = load(candidates, isForced);
         if (found.isEmpty() && (mode == Mode.STATUS || mode == Mode.STOP)) {
-            report.end("none", "No " + name + " is under way.");
-            return;
+            return end(new Outcome("none", "No " + name + " is under way."));
         }
         RecordedPlan recorded =
                 found.orElseGet(
                         () -> new RecordedPlan(session, newPlan.get().withNote(GOAL, goal)));
         Operation operation = operationOf.apply(recorded);
         if (mode == Mode.STOP) {
-            end(operation.stop());
-            return;
+            return end(operation.stop());
         }
         Plan plan = operation.describe().warningOf(operation.accessGaps());
         report.show(plan);
         if (mode == Mode.STATUS) {
-            showStatus(recorded.plan(), plan.steps(), operation.waitingFor());
-        } else if (mode == Mode.DRY_RUN) {
-            report.endDryRun();
-        } else {
-            found.ifPresent(
-                    it -> report.say("Continuing the plan of " + TimeText.seconds(it.plan().id())));
-            end(report.persistently(operation::run));
+            return showStatus(recorded.plan(), plan.steps(), operation.waitingFor());
         }
+        if (mode == Mode.DRY_RUN) {
+            report.endDryRun();
+            return new Outcome("planned", "Would " + plan.goal() + ".");
+        }
+        found.ifPresent(
+                it -> report.say("Continuing the plan of " + TimeText.seconds(it.plan().id())));
+        return end(report.persistently(operation::run));
     }
 
     private Optional<RecordedPlan> load(Collection<String> candidates, boolean skipsMissing) {
@@ -129,7 +129,7 @@ record PlanCommand(Session session, String name, String topic, String goal) {
         }
     }
 
-    private void showStatus(GrowthPlan plan, List<String> steps, Remaining remaining) {
+    private Outcome showStatus(GrowthPlan plan, List<String> steps, Remaining remaining) {
         boolean isDone = plan.step() >= steps.size() && remaining.isNothing();
         String summary =
                 "%d of %d steps are done, the last at %s. %s"
@@ -140,16 +140,19 @@ record PlanCommand(Session session, String name, String topic, String goal) {
                                 remaining.isNothing()
                                         ? isDone ? "" : "The next needs the command to run."
                                         : "Waiting: " + remaining.words() + ".");
+        var outcome = new Outcome(isDone ? "done" : "running", summary.strip());
         session.report()
                 .end(
-                        isDone ? "done" : "running",
-                        summary.strip(),
+                        outcome.state(),
+                        outcome.summary(),
                         json ->
                                 json.member("remaining", remaining.count())
                                         .member("stepsDone", plan.step()));
+        return outcome;
     }
 
-    private void end(Outcome outcome) {
+    private Outcome end(Outcome outcome) {
         session.report().end(outcome.state(), outcome.summary());
+        return outcome;
     }
 }

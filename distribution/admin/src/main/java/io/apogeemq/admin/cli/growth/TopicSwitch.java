@@ -2,66 +2,58 @@ package io.apogeemq.admin.cli.growth;
 
 import io.apogeemq.admin.cli.Command;
 import io.apogeemq.admin.cli.Invocation;
+import io.apogeemq.admin.cli.OptionTexts;
 import io.apogeemq.admin.cli.Subject;
 import io.apogeemq.admin.cluster.Asked;
-import io.apogeemq.admin.cluster.contents.SystemTopics;
-import io.apogeemq.admin.diagnosis.doctor.OpenAccess;
 import io.apogeemq.admin.operations.CommandFailed;
-import io.apogeemq.admin.operations.growth.Brokers;
-import io.apogeemq.admin.operations.growth.Operation;
+import io.apogeemq.admin.operations.UsageProblem;
+import io.apogeemq.admin.operations.growth.DeadLetterMove;
 import io.apogeemq.admin.operations.growth.PlanOptions;
-import io.apogeemq.admin.operations.growth.RecordedPlan;
 import io.apogeemq.admin.operations.growth.Session;
-import io.apogeemq.admin.operations.growth.Side;
 import io.apogeemq.admin.operations.growth.Switch;
-import io.apogeemq.admin.operations.growth.SwitchingGroups;
-import io.apogeemq.admin.operations.migrate.SendFence;
-import io.apogeemq.admin.operations.topic.Placement;
+import io.apogeemq.admin.operations.growth.UnmovedClients;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.common.error.ShellQuoting;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.common.topic.TopicType;
-import io.apogeemq.remoting.protocol.growth.GrowthPlan;
-import io.apogeemq.remoting.protocol.guard.AccessMode;
-import io.apogeemq.remoting.protocol.guard.AccessState;
-import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** The command line of a {@link Switch}, and the checks before it begins. */
+/** The command {@code topicSwitch}: which topics it means, and what follows their moves. */
 public final class TopicSwitch {
-    private static final String NAME = "topicSwitch";
-    private static final String BACK = "--back";
-    private static final List<String> EQUAL_KEYS =
-            List.of("messageDelayLevel", "defaultMessageRequestMode", "defaultPopShareQueueNum");
-    private static final List<String> LIMITS = List.of("maxMessageSize", "timerMaxDelaySec");
-    private static final int MAX_QUEUES = 1024;
-
-    private final Invocation call;
-    private final Session session;
-    private final Brokers brokers;
-    private final MixedCluster cluster;
-    private final String topic;
-    private final boolean isBack;
-
-    private TopicSwitch(Invocation call) {
-        this.call = call;
-        this.topic = call.arguments().require("topic");
-        this.isBack = call.arguments().has("back");
-        this.session = Session.of(call, PlanFlags.read(call.arguments()));
-        this.brokers = session.brokers();
-        this.cluster = MixedCluster.of(call);
-    }
+    private TopicSwitch() {}
 
     public static Command command() {
-        return Command.named(NAME, Subject.CLUSTER)
+        return Command.named(Switch.COMMAND, Subject.CLUSTER)
                 .changesWhatItNames()
                 .destructiveWith("ignoreGroup", MixedCluster.IGNORE_MASTER, "force")
                 .purpose(
-                        "send a topic's new messages to the nodes, while its groups finish Apache's brokers")
-                .required("t", "topic", "name of the topic")
+                        "send the new messages of topics to the nodes, while their groups finish Apache's brokers")
+                .with(
+                        OptionTexts.oneOf(
+                                OptionTexts.value(
+                                        "t",
+                                        "topic",
+                                        "names of topics, or patterns with *, separated by commas"),
+                                OptionTexts.flag(
+                                        null,
+                                        "all",
+                                        "all topics, but those that need order move only by name"),
+                                OptionTexts.flag(
+                                        null,
+                                        "prepare",
+                                        "move nothing yet: give the nodes the old users, and let the old brokers register with them")))
+                .flag(
+                        null,
+                        "onlyNodes",
+                        "with --prepare: take the old brokers out of Apache's NameServers, as POP groups need")
+                .value(
+                        "parallel",
+                        "how many topics move at a time (default: "
+                                + SwitchBatch.USUAL_PARALLEL
+                                + ")")
                 .flag(null, "back", "send them to Apache's brokers again")
                 .flag(
                         null,
@@ -71,177 +63,127 @@ public final class TopicSwitch {
                         "ignoreGroup",
                         "neither check nor wait for these groups, separated by commas")
                 .with(MixedCluster.ignoreMasterOption())
+                .value(
+                        "accept",
+                        "go on although the nodes keep or guard less by these settings, separated by commas")
                 .with(PlanFlags.routeWaitOption())
                 .with(PlanFlags.modes("leave the topic at the source, unless the target is open"))
                 .flag(
                         null,
                         "force",
                         "with --stop: open the topic on the nodes, and ask no old broker")
-                .examples("-t orders --dryRun", "-t orders --keepOrder", "-t orders --back")
-                .runs(call -> new TopicSwitch(call).run());
+                .examples(
+                        "--prepare",
+                        "--all --dryRun",
+                        "-t 'shop%*'",
+                        "-t orders --keepOrder",
+                        "-t orders --back")
+                .runs(TopicSwitch::run);
     }
 
-    private void run() {
-        String goal =
-                (isBack ? BACK : "") + (call.arguments().has("keepOrder") ? " --keepOrder" : "");
-        List<String> candidates =
-                brokers.namesInRoute(topic).stream().filter(cluster.nodeSets()::contains).toList();
-        new PlanCommand(session, NAME, topic, goal.strip())
-                .run(candidates, this::plan, this::operation);
-    }
-
-    private Operation operation(RecordedPlan recorded) {
-        if (!isBack
-                && session.options().mode() == PlanOptions.Mode.RUN
-                && Boolean.parseBoolean(recorded.plan().note(Switch.IS_BACK))) {
+    private static void run(Invocation call) {
+        PlanOptions options = PlanFlags.read(call.arguments());
+        if (call.has("prepare")) {
+            SwitchPreparation.run(call, options);
+            return;
+        }
+        if (call.has("onlyNodes") || (call.has("force") && !call.has("stop"))) {
+            throw new UsageProblem("--onlyNodes goes with --prepare, and --force with --stop");
+        }
+        List<String> named = call.has("all") ? List.of("*") : call.names("topic");
+        if (named.isEmpty()) {
+            throw new UsageProblem("--topic needs a value");
+        }
+        boolean moves = options.mode() == PlanOptions.Mode.RUN && !call.has("back");
+        if (moves
+                && call.context()
+                        .filter(it -> Files.exists(SwitchPreparation.usersIn(it)))
+                        .isPresent()) {
             throw new CommandFailed(
-                    "the topic is on its way back; add " + BACK + " to complete that, or --stop");
+                    "the nodes lack the old users; first run: mqadmin topicSwitch --prepare");
         }
-        return new Switch(session, recorded, cluster.nodeSets());
-    }
-
-    private GrowthPlan plan() {
-        if (!cluster.problems().isEmpty()) {
-            throw new CommandFailed(String.join(". ", cluster.problems()));
+        MixedCluster cluster = MixedCluster.of(call);
+        cluster.outages().forEach(it -> call.warn("warning: " + it));
+        var nameServers = new OldNameServers(call, cluster);
+        boolean isOne = named.size() == 1 && !named.get(0).contains("*");
+        List<String> topics = isOne ? named : SwitchBatch.select(call, named);
+        if (options.mode() == PlanOptions.Mode.DRY_RUN && !call.has("back")) {
+            UnmovedClients.lines(unmovedClients(call, nameServers, topics)).forEach(call::say);
         }
-        requireSwitchable();
-        Side old =
-                holding(
-                        cluster.oldBrokers().stream()
-                                .filter(BrokerNode::isMaster)
-                                .map(BrokerNode::brokerName)
-                                .toList());
-        Side nodes = holding(cluster.nodeSets());
-        Side source = isBack ? nodes : old;
-        Side target = isBack ? old : nodes;
-        List<TopicConfig> writable =
-                source.configs().stream().filter(TopicConfig::isWritable).toList();
-        if (writable.isEmpty() && target.configs().stream().anyMatch(TopicConfig::isWritable)) {
-            return plan(nodes.names(), old).withNote(Switch.IS_THERE, "true");
-        }
-        if (old.names().isEmpty()) {
-            throw new CommandFailed(
-                    "no old broker has topic '%s'; create it there with 'mqadmin updateTopic -b', read-only"
-                            .formatted(topic));
-        }
-        if (writable.isEmpty() || !writable.stream().allMatch(TopicConfig::isReadable)) {
-            throw new CommandFailed(
-                    "topic '%s' is not open on %s; open it with 'mqadmin updateTopicPerm', or delete it"
-                            .formatted(topic, source.names()));
-        }
-        boolean keepsOrder =
-                call.arguments().has("keepOrder")
-                        || writable.stream()
-                                .anyMatch(it -> it.order() || it.type() == TopicType.FIFO)
-                        || new SwitchingGroups(session, source, target).hasOrderly();
-        if (isBack) {
-            old.names().forEach(this::requireTakingSends);
+        Runnable afterwards =
+                () -> {
+                    if (moves) {
+                        moveDeadLetters(call, Session.of(call, options), topics);
+                    }
+                };
+        if (isOne) {
+            new SwitchPlanner(call, call, nameServers, named.get(0), true).run();
+            afterwards.run();
         } else {
-            requireGuardedNodes();
-            requireSameLimits(old);
-        }
-        List<String> sets =
-                nodes.names().isEmpty()
-                        ? newPlace(keepsOrder || Placement.needsOneSet(writable.get(0)))
-                        : nodes.names();
-        brokers.requireAbleToRecord(sets);
-        int all = writable.stream().mapToInt(TopicConfig::writeQueueNums).sum();
-        return plan(sets, old)
-                .withNote(Switch.KEEPS_ORDER, Boolean.toString(keepsOrder))
-                .withNote(Switch.CREATED_ON, nodes.names().isEmpty() ? String.join(",", sets) : "")
-                .withNote(
-                        Switch.QUEUES,
-                        Integer.toString(Math.min(MAX_QUEUES, (all - 1) / sets.size() + 1)));
-    }
-
-    private GrowthPlan plan(List<String> sets, Side old) {
-        return GrowthPlan.of(NAME, topic, session.clock().millis(), sets)
-                .withNote(Switch.OLD, String.join(",", old.names()))
-                .withNote(
-                        Switch.OLD_WRITABLE,
-                        String.join(
-                                ",",
-                                old.names().stream()
-                                        .filter(it -> old.config(it).isWritable())
-                                        .toList()))
-                .withNote(Switch.IS_BACK, Boolean.toString(isBack));
-    }
-
-    /** Each broker is asked, since one that is down has left the route. */
-    private Side holding(List<String> names) {
-        var all = new Side(brokers, topic, names);
-        return all.on(names.stream().filter(it -> all.find(it).isPresent()));
-    }
-
-    private void requireSwitchable() {
-        if (new SystemTopics(cluster.brokers()).contains(topic)
-                || GroupName.ofRetryOrDeadLetterTopic(topic).isPresent()) {
-            throw new CommandFailed("topic '" + topic + "' is managed by the brokers themselves");
-        }
-        TopicRouteData route = brokers.admin().topics().route(topic);
-        if (!route.orderTopicConf().isEmpty() || !route.topicQueueMappingByBroker().isEmpty()) {
-            throw new CommandFailed(
-                    "topic '"
-                            + topic
-                            + "' has an orderTopicConf or is static, so its producers would not follow");
+            new SwitchBatch(call, nameServers, named)
+                    .run(
+                            topics,
+                            () -> {
+                                afterwards.run();
+                                if (moves) {
+                                    warnOfProducers(call, nameServers);
+                                }
+                            });
         }
     }
 
-    /** {@code switchCheck} asks the operator to turn them off. */
-    private void requireTakingSends(String broker) {
-        Map<String, String> settings = brokers.ask(broker, brokers.admin().cluster()::brokerConfig);
-        if (SendFence.refusesSends(settings, session.clock().millis())) {
-            throw new CommandFailed(
-                    "broker '%s' refuses all sends; first run for each of its members: mqadmin updateBrokerConfig -b ADDRESS -k %s -v 0"
-                            .formatted(broker, SendFence.SENDS_FROM));
+    private static List<UnmovedClients.Client> unmovedClients(
+            Invocation call, OldNameServers nameServers, List<String> topics) {
+        MixedCluster cluster = MixedCluster.of(call);
+        if (!cluster.obstacles().isEmpty()) {
+            throw new CommandFailed(String.join(". ", cluster.obstacles()));
         }
+        UnmovedClients clients = cluster.clients(call, nameServers);
+        List<UnmovedClients.Client> all =
+                new ArrayList<>(clients.consumers(groupsOf(call, cluster, topics)));
+        all.addAll(clients.producers());
+        return all;
     }
 
-    /** Otherwise any stranger could create a user, or register a broker and get the topic's messages. */
-    private void requireGuardedNodes() {
-        var inspections = Asked.inspections(brokers.admin());
-        List<String> servers = cluster.nodeServers(brokers.admin());
-        for (Asked<AccessState> server : Asked.each(call.fanout(), servers, inspections::access)) {
-            if (server.answer()
-                    .filter(
-                            it ->
-                                    it.mode() != AccessMode.ENFORCING
-                                            && OpenAccess.takesChangesFromAll(it))
-                    .isPresent()) {
-                throw new CommandFailed(
-                        "%s takes changes from anybody; set adminAddresses to the old brokers' IP addresses in each node.conf, and restart the nodes"
-                                .formatted(server.server()));
-            }
+    /** Once for all topics. A move knows only the producers that have sent to its topic lately. */
+    private static void warnOfProducers(Invocation call, OldNameServers nameServers) {
+        var asked =
+                Asked.of("", () -> MixedCluster.of(call).clients(call, nameServers).producers());
+        if (asked.answer().isEmpty()) {
+            call.say(
+                    "warning: the producers that have not connected to the nodes can't be listed: "
+                            + asked.problem());
         }
+        asked.answer()
+                .orElse(List.of())
+                .forEach(
+                        it ->
+                                call.say(
+                                        "warning: "
+                                                + it.text()
+                                                + ". With Apache's NameServers, its sends to a moved topic would fail."));
     }
 
-    /** A delay level would mean another time, a group would pop here and pull there, or the nodes would refuse what the old brokers take. */
-    private void requireSameLimits(Side old) {
-        Map<String, String> ours =
-                brokers.ask(cluster.nodeSets().get(0), brokers.admin().cluster()::brokerConfig);
-        for (String broker : old.names()) {
-            Map<String, String> theirs =
-                    brokers.ask(broker, brokers.admin().cluster()::brokerConfig);
-            for (String key : Stream.concat(EQUAL_KEYS.stream(), LIMITS.stream()).toList()) {
-                String wanted = theirs.getOrDefault(key, ours.get(key)).strip();
-                if (EQUAL_KEYS.contains(key)
-                        ? !wanted.equals(ours.get(key))
-                        : Long.parseLong(wanted) > Long.parseLong(ours.get(key))) {
-                    throw new CommandFailed(
-                            "broker '%s' has another %s than the nodes; first run: mqadmin updateBrokerConfig -k %s -v %s"
-                                    .formatted(broker, key, key, ShellQuoting.word(wanted)));
-                }
-            }
+    private static Set<String> groupsOf(
+            Invocation call, MixedCluster cluster, List<String> topics) {
+        Set<String> groups = new TreeSet<>();
+        for (BrokerNode broker : cluster.oldSets()) {
+            call.fanout()
+                    .each(topics, it -> call.admin().topics().groupsOn(broker.address(), it))
+                    .forEach(groups::addAll);
         }
+        groups.removeIf(it -> GroupName.isSystem(it) || GroupName.problem(it).isPresent());
+        return groups;
     }
 
-    private List<String> newPlace(boolean needsOneSet) {
-        List<String> fit =
-                cluster.nodeSets().stream().filter(it -> brokers.unfitness(it).isEmpty()).toList();
-        if (fit.isEmpty()) {
-            throw new CommandFailed(
-                    "no replica set of the nodes takes new topics; 'mqadmin doctor' says why");
+    /** The topics have moved whatever happens here, and {@code switchFinish} repeats it. */
+    private static void moveDeadLetters(Invocation call, Session session, List<String> topics) {
+        try {
+            MixedCluster cluster = MixedCluster.of(call);
+            new DeadLetterMove(session, cluster.nodeSets(), false)
+                    .from(cluster.oldBrokers(), groupsOf(call, cluster, topics)::contains);
+        } catch (MqException | CommandFailed e) {
+            call.warn("warning: the dead letters wait for switchFinish: " + e.getMessage());
         }
-        return needsOneSet ? Placement.choose(topic, fit, 1) : fit;
     }
 }

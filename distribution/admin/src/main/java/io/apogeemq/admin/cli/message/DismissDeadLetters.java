@@ -9,7 +9,6 @@ import io.apogeemq.admin.operations.IfMissing;
 import io.apogeemq.client.admin.DeadLetters;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
-import java.util.Optional;
 import java.util.SortedMap;
 
 /** Closes open dead letters of a group without sending them. Threads: confined to the main thread. */
@@ -35,7 +34,7 @@ public final class DismissDeadLetters {
         DeadLetterFilter filter = DeadLetterOptions.filterOrAll(call.arguments());
         DeadLetters deadLetters = call.admin().deadLetters();
         Targets brokers =
-                Targets.ofTopic(call, deadLetters.topic(group), Optional.empty(), IfMissing.GO_ON);
+                DeadLetterOptions.brokers(call, deadLetters.topic(group), IfMissing.GO_ON);
 
         SortedMap<String, Long> counts =
                 brokers.ask(address -> deadLetters.dismiss(address, group, filter));

@@ -14,6 +14,7 @@ import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.DeadLetterCount;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.CarriedFrom;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -123,9 +124,31 @@ public final class ListDeadLetters {
     }
 
     private static List<DeadLetterCount> allGroups(Invocation call, Map<String, Long> open) {
-        List<DeadLetterCount> groups = call.admin().deadLetters().groups();
+        List<DeadLetterCount> groups =
+                call.admin().deadLetters().groups().stream()
+                        .map(it -> withoutOriginals(call, it))
+                        .toList();
         groups.forEach(group -> open(call, group).ifPresent(it -> open.put(group.group(), it)));
         return groups;
+    }
+
+    /** In a switch to nodes, the old brokers keep the letters that have moved. */
+    private static DeadLetterCount withoutOriginals(Invocation call, DeadLetterCount all) {
+        if (call.context().filter(it -> !it.oldBrokers().isEmpty()).isEmpty()) {
+            return all;
+        }
+        String topic = GroupName.deadLetterTopic(all.group());
+        long copied =
+                DeadLetterOptions.originals(
+                                call,
+                                topic,
+                                call.admin().topics().addresses(topic, Optional.empty()))
+                        .values()
+                        .stream()
+                        .mapToLong(it -> it.copied())
+                        .sum();
+        return new DeadLetterCount(
+                all.group(), all.messages() - copied, all.oldestMillis(), all.newestMillis());
     }
 
     /** The list of groups needs no right on their dead-letter topics. */

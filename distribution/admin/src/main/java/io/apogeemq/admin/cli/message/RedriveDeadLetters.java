@@ -71,10 +71,9 @@ public final class RedriveDeadLetters {
                 isStart ? Optional.of(order(arguments, group)) : Optional.empty();
         DeadLetters deadLetters = call.admin().deadLetters();
         Targets brokers =
-                Targets.ofTopic(
+                DeadLetterOptions.brokers(
                         call,
                         deadLetters.topic(group),
-                        Optional.empty(),
                         arguments.has("status") ? IfMissing.SHOW : IfMissing.GO_ON);
         TreeMap<String, RedriveList> results = new TreeMap<>();
         if (order.isPresent()) {

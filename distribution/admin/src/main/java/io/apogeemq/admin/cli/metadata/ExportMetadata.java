@@ -69,7 +69,7 @@ public final class ExportMetadata {
             ExportFile.writeText(call, "metadata.yaml", new YamlExport(call).text());
         } else if (call.arguments().has("users")) {
             ExportFile.writeSecret(
-                    call, "users.json", UsersFile.of(call.admin().users(), oneBroker(call)));
+                    call, UsersFile.NAME, UsersFile.of(call.admin().users(), oneBroker(call)));
         } else if (call.arguments().has("forStore")) {
             ExportFile.write(call, StoreTables.export(call.admin().cluster(), oneBroker(call)));
         } else {

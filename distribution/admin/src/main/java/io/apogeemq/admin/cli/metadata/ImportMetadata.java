@@ -11,7 +11,7 @@ import io.apogeemq.admin.operations.metadata.MetadataFile;
 import io.apogeemq.admin.operations.metadata.UsersFile;
 import io.apogeemq.admin.operations.topic.TopicSpread;
 import io.apogeemq.client.admin.Users;
-import io.apogeemq.remoting.protocol.user.UserInfo;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,10 @@ public final class ImportMetadata {
                 .destructive()
                 .purpose("create or update the topics and groups, or the users, of an export")
                 .with(OptionTexts.brokerOrCluster())
-                .required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's")
+                .required(
+                        "f",
+                        "filename",
+                        "a file that exportMetadata wrote, ours or RocketMQ's; or a plain_acl.yml")
                 .flag(null, "dryRun", "only show what would change")
                 .flag(
                         null,
@@ -47,7 +50,12 @@ public final class ImportMetadata {
     }
 
     private static void run(Invocation call) {
-        var file = new MetadataFile(call.arguments().require("filename"), call::warn);
+        String name = call.arguments().require("filename");
+        if (name.matches("(?is).*\\.ya?ml")) {
+            importUsers(call, accountsIn(call, Path.of(name)));
+            return;
+        }
+        var file = new MetadataFile(name, call::warn);
         Optional<UsersFile> users = file.users();
         if (users.isPresent()) {
             importUsers(call, users.get());
@@ -96,6 +104,23 @@ public final class ImportMetadata {
                                 : "import success; changes: " + ChangeTable.count(changes));
     }
 
+    /** An account that is named like the administrator could lock that one out. */
+    private static UsersFile accountsIn(Invocation call, Path file) {
+        String first = Targets.of(call).addresses().get(0);
+        String cluster = call.admin().cluster().brokerConfig(first).get("brokerClusterName");
+        UsersFile all = UsersFile.ofAccounts(file, cluster, call::warn);
+        String signer = call.credentials().accessKey();
+        if (all.names().contains(signer)) {
+            call.warn(
+                    "warning: the account '"
+                            + signer
+                            + "' is left out, since this command signs as that user");
+        }
+        return new UsersFile(
+                all.users().stream().filter(it -> !it.username().equals(signer)).toList(),
+                all.acls());
+    }
+
     /** Creates or updates the users on every target. */
     private static void importUsers(Invocation call, UsersFile file) {
         boolean isDryRun = call.arguments().has("dryRun");
@@ -112,7 +137,7 @@ public final class ImportMetadata {
                     call.fanout(),
                     address -> file.put(brokers, address, call::warn, signer::equals));
         }
-        List<String> names = file.users().stream().map(UserInfo::username).toList();
+        List<String> names = file.names();
         targets.finish(
                 call, json -> json.member("dryRun", isDryRun).strings(UsersFile.USERS, names));
         call.line(

@@ -2,6 +2,7 @@ package io.apogeemq.admin.cli.migrate;
 
 import io.apogeemq.admin.cli.Command;
 import io.apogeemq.admin.cli.Invocation;
+import io.apogeemq.admin.cli.OptionTexts;
 import io.apogeemq.admin.cli.Subject;
 import io.apogeemq.admin.cli.growth.MixedCluster;
 import io.apogeemq.admin.cluster.Asked;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.apache.commons.cli.Options;
 
 /**
  * The command {@code closeCheck}: whom nodes that stand open would lock out, and the users that they have got meanwhile. It
@@ -49,7 +51,7 @@ public final class CloseCheck {
      * @param open the servers that only log, or take plaintext
      * @param formerPlaintext by address, the milliseconds since it was last served without TLS
      */
-    private record Look(
+    record Look(
             List<String> open,
             List<String> problems,
             List<Refusable> refusable,
@@ -67,26 +69,36 @@ public final class CloseCheck {
                 .readsOnly()
                 .purpose(
                         "list the users of nodes that stand open, and the clients that closing would lock out")
-                .value(
-                        "quiet",
-                        "a client counts if it would have been refused within so many seconds (default: "
-                                + QUIET_SECONDS
-                                + ")")
+                .with(options())
                 .with(Waiting.option("no client would be locked out"))
                 .examples("--wait 600", "--quiet 86400")
                 .runs(CloseCheck::run);
     }
 
+    /** Those that say which clients count. */
+    static Options options() {
+        return new Options()
+                .addOption(
+                        OptionTexts.value(
+                                "quiet",
+                                "a client counts if it would have been refused within so many seconds (default: "
+                                        + QUIET_SECONDS
+                                        + ")"))
+                .addOption(
+                        OptionTexts.value(
+                                "ignoreClient",
+                                "lock out the clients at these IP addresses, separated by commas"));
+    }
+
+    static long quietMillis(Invocation call) {
+        return 1000L
+                * call.arguments()
+                        .intOr("quiet", QUIET_SECONDS, MIN_QUIET_SECONDS, MAX_QUIET_SECONDS);
+    }
+
     private static void run(Invocation call) {
-        long quietMillis =
-                1000L
-                        * call.arguments()
-                                .intOr(
-                                        "quiet",
-                                        QUIET_SECONDS,
-                                        MIN_QUIET_SECONDS,
-                                        MAX_QUIET_SECONDS);
-        Look look = Waiting.until(call, () -> look(call, quietMillis), Look::canClose);
+        long quietMillis = quietMillis(call);
+        Look look = Waiting.until(call, () -> look(call, quietMillis, true), Look::canClose);
         List<User> users = users(call);
         call.answerMembers(
                 json -> json.objects("users", users).member("clients", look),
@@ -96,7 +108,8 @@ public final class CloseCheck {
                 });
     }
 
-    private static Look look(Invocation call, long quietMillis) {
+    /** @param needsTls whether clients without TLS count */
+    static Look look(Invocation call, long quietMillis, boolean needsTls) {
         MixedCluster cluster = MixedCluster.of(call);
         var inspections = Asked.inspections(call.admin());
         List<String> open = new ArrayList<>();
@@ -116,11 +129,14 @@ public final class CloseCheck {
             if (server.state.mode() != AccessMode.ENFORCING || !server.state.enforcesTls()) {
                 open.add(asked.server());
             }
-            blindness(server, quietMillis).ifPresent(it -> problems.add(asked.server() + it));
-            server.clients
-                    .formerPlaintext()
-                    .forEach((peer, age) -> former.merge(peer, age, Math::min));
-            plaintext.addAll(server.clients.plaintext());
+            blindness(server, quietMillis, needsTls)
+                    .ifPresent(it -> problems.add(asked.server() + it));
+            if (needsTls && !server.state.enforcesTls()) {
+                server.clients
+                        .formerPlaintext()
+                        .forEach((peer, age) -> former.merge(peer, age, Math::min));
+                plaintext.addAll(server.clients.plaintext());
+            }
             for (Refusable it : server.clients.refusable()) {
                 latest.merge(
                         it.address() + ' ' + it.user(),
@@ -129,6 +145,10 @@ public final class CloseCheck {
             }
         }
         former.keySet().removeAll(plaintext);
+        List<String> ignored = call.names("ignoreClient");
+        ignored.forEach(former::remove);
+        ignored.forEach(plaintext::remove);
+        latest.values().removeIf(it -> ignored.contains(it.address()));
         boolean isQuiet =
                 latest.values().stream().allMatch(it -> it.ageMillis() > quietMillis)
                         && former.values().stream().allMatch(it -> it > quietMillis);
@@ -142,7 +162,7 @@ public final class CloseCheck {
     }
 
     /** Why a server that is still open may have served a client within the quiet time without knowing it. */
-    private static Optional<String> blindness(Server server, long quietMillis) {
+    private static Optional<String> blindness(Server server, long quietMillis, boolean needsTls) {
         if (server.state.mode() == AccessMode.OFF) {
             return Optional.of(
                     " has no access control, so it notes no client; switch that on with accessLogOnly=true");
@@ -151,7 +171,7 @@ public final class CloseCheck {
                 server.state.mode() == AccessMode.LOG_ONLY
                         ? server.clients.notedMillis()
                         : Long.MAX_VALUE;
-        if (!server.state.enforcesTls()) {
+        if (needsTls && !server.state.enforcesTls()) {
             if (server.clients.plaintextMillis() == 0) {
                 return Optional.of(
                         " has a release that forgets plaintext clients when they leave; upgrade it");
@@ -202,12 +222,12 @@ public final class CloseCheck {
         }
     }
 
-    private static void printClients(Look look, PrintStream out) {
+    static void printClients(Look look, PrintStream out) {
         look.problems.forEach(it -> out.println("Not checked: " + it + "."));
         if (!look.refusable.isEmpty()
                 || !look.plaintext.isEmpty()
                 || !look.formerPlaintext.isEmpty()) {
-            out.println("Closed nodes would have refused these clients:");
+            out.println("With access control and TLS, the nodes would have refused these clients:");
         }
         look.refusable.forEach(
                 it ->
@@ -228,9 +248,14 @@ public final class CloseCheck {
             out.println("The nodes are closed.");
         } else if (look.canClose) {
             out.println(
-                    "The nodes can be closed: remove accessLogOnly, tlsServerMode and adminAddresses from each node.conf, and restart them one at a time.");
+                    "The nodes can be closed: 'mqadmin switchFinish' turns on access control and TLS.");
+        } else if (look.refusable.isEmpty()
+                && look.plaintext.isEmpty()
+                && look.formerPlaintext.isEmpty()) {
+            out.println("Access control and TLS must wait until everything is checked.");
         } else {
-            out.println("Don't close the nodes yet. Give these clients their users and TLS first.");
+            out.println(
+                    "Give these clients their users and TLS first, or lock them out with --ignoreClient.");
         }
     }
 }

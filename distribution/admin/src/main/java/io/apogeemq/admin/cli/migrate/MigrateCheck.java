@@ -15,6 +15,7 @@ import io.apogeemq.admin.diagnosis.finding.Kind;
 import io.apogeemq.admin.diagnosis.finding.Severity;
 import io.apogeemq.admin.operations.migrate.Advice;
 import io.apogeemq.admin.operations.migrate.Member;
+import io.apogeemq.admin.operations.migrate.OldCluster;
 import io.apogeemq.admin.operations.migrate.RouteOrder;
 import io.apogeemq.admin.operations.migrate.Survey;
 import io.apogeemq.client.admin.BrokerNode;
@@ -62,8 +63,10 @@ public final class MigrateCheck {
                     brokers.stream()
                             .filter(it -> it.brokerName().equals(broker.brokerName()))
                             .toList();
-            Asked.of(broker.address(), () -> Survey.of(call.admin(), broker, set, zone))
-                    .neededFor(Kind.MIGRATION_WAY, findings)
+            Asked<List<Advice>> survey =
+                    Asked.of(broker.address(), () -> Survey.of(call.admin(), broker, set, zone));
+            OldCluster.requireAdmitted(survey);
+            survey.neededFor(Kind.MIGRATION_WAY, findings)
                     .orElse(List.of())
                     .forEach(
                             it ->

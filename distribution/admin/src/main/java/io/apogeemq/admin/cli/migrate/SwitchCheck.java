@@ -3,60 +3,35 @@ package io.apogeemq.admin.cli.migrate;
 import io.apogeemq.admin.cli.Command;
 import io.apogeemq.admin.cli.Context;
 import io.apogeemq.admin.cli.Invocation;
-import io.apogeemq.admin.cli.OptionTexts;
 import io.apogeemq.admin.cli.Subject;
 import io.apogeemq.admin.cli.growth.MixedCluster;
+import io.apogeemq.admin.cli.growth.OldNameServers;
 import io.apogeemq.admin.cluster.Asked;
-import io.apogeemq.admin.cluster.contents.SystemTopics;
 import io.apogeemq.admin.operations.UsageProblem;
-import io.apogeemq.admin.operations.migrate.Leftovers;
-import io.apogeemq.admin.operations.migrate.Leftovers.Kind;
-import io.apogeemq.admin.operations.migrate.Leftovers.Leftover;
-import io.apogeemq.admin.operations.migrate.Member;
-import io.apogeemq.admin.operations.migrate.OldBroker;
-import io.apogeemq.admin.operations.migrate.SendFence;
-import io.apogeemq.admin.operations.migrate.UnreadMessages;
-import io.apogeemq.admin.operations.migrate.WaitingMessages;
-import io.apogeemq.client.admin.Cluster;
-import io.apogeemq.common.topic.LightQueueName;
-import io.apogeemq.remoting.json.BoundBody;
-import java.io.PrintStream;
-import java.util.ArrayList;
+import io.apogeemq.admin.operations.growth.UnmovedClients;
+import io.apogeemq.admin.operations.growth.UnmovedClients.Client;
+import io.apogeemq.admin.operations.migrate.TopicStates.State;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.commons.cli.Options;
 
-/** The command {@code switchCheck}: what keeps each of Apache's brokers alive beside the nodes. It only reads. */
+/** The command {@code switchCheck}: how far a switch to nodes is, and its next step. It only reads. */
 public final class SwitchCheck {
 
-    private record Look(
-            List<String> oldBrokers,
-            List<String> problems,
-            List<Leftover> leftovers,
-            boolean canStop)
-            implements BoundBody {}
+    private static final String FINISH = "mqadmin switchFinish --wait 600";
 
     private SwitchCheck() {}
 
     public static Command command() {
-        var options = new Options();
-        for (Kind kind : Kind.values()) {
-            options.addOption(OptionTexts.flag(null, kind.flag, kind.meaning));
-        }
         return Command.named("switchCheck", Subject.CLUSTER)
                 .readsOnly()
-                .purpose("say what still keeps each of Apache's brokers alive beside the nodes")
-                .repeatable(
-                        "ignoreGroup",
-                        "don't count the messages of these groups, separated by commas")
-                .repeatable(
-                        "ignoreTopic",
-                        "don't count the messages of these topics, separated by commas")
-                .with(MixedCluster.ignoreMasterOption())
-                .with(options)
+                .purpose("show how far the switch from Apache's brokers is, and the next step")
+                .with(Remains.options())
                 .flag(
                         null,
                         "registered",
@@ -71,10 +46,8 @@ public final class SwitchCheck {
 
     private static void run(Invocation call) {
         if (call.context().map(Context::oldBrokers).orElse(List.of()).isEmpty()) {
-            throw new UsageProblem(
-                    "name Apache's brokers in the nodes' context, as "
-                            + Context.OLD_BROKERS
-                            + "=host:10911;host:10911");
+            afterTheDrain(call);
+            return;
         }
         if (call.arguments().has("registered")) {
             List<String> problems =
@@ -87,142 +60,113 @@ public final class SwitchCheck {
                     json -> json.strings("problems", problems), out -> lines.forEach(out::println));
             return;
         }
-        Look look = Waiting.until(call, () -> look(call), Look::canStop);
-        call.answer(look, out -> print(look, out));
-    }
-
-    private static Look look(Invocation call) {
+        Remains remains =
+                Waiting.until(
+                        call, () -> Remains.find(call, MixedCluster.of(call)), Remains::canStop);
         MixedCluster cluster = MixedCluster.of(call);
-        var system = new SystemTopics(cluster.brokers());
-        List<String> problems = new ArrayList<>(cluster.problems());
-        Cluster brokers = call.admin().cluster();
-        List<OldBroker> all =
-                answers(
-                        call,
-                        cluster.oldBrokers(),
-                        it -> "broker '" + it.brokerName() + "' at " + it.address(),
-                        it -> OldBroker.of(it, new Member(brokers, it.address())),
-                        problems);
-        List<OldBroker> counted = new ArrayList<>();
-        for (OldBroker broker : all) {
-            if (broker.isMaster() || hasOwnMessages(call, broker, all, problems)) {
-                counted.add(broker);
-            }
-        }
-        Function<OldBroker, List<Leftover>> survey =
-                broker -> {
-                    var found = new Leftovers(broker.name());
-                    if (counted.contains(broker)) {
-                        new WaitingMessages(broker).addTo(found);
-                        new UnreadMessages(call.admin(), broker, counted, found).find(system);
+        Asked<SortedMap<String, State>> topics =
+                Asked.of("the topics", () -> cluster.topics(call.admin()));
+        Asked<List<Client>> clients = Asked.of("the clients", () -> unmoved(call, cluster));
+        List<String> unknown =
+                Stream.of(topics, clients)
+                        .filter(it -> it.answer().isEmpty())
+                        .map(it -> it.server() + " can't be listed: " + it.problem())
+                        .toList();
+        SortedMap<String, State> states = topics.answer().orElseGet(TreeMap::new);
+        List<Client> unmoved = clients.answer().orElse(List.of());
+        String next = nextStep(call, cluster, topics.answer().map(Map::values), unmoved);
+        call.answerMembers(
+                json -> {
+                    json.strings("oldBrokers", remains.oldBrokers())
+                            .strings("problems", remains.problems())
+                            .objects("leftovers", remains.leftovers())
+                            .member("canStop", remains.canStop());
+                    json.name("topics").beginObject();
+                    states.forEach(
+                            (topic, state) ->
+                                    json.member(topic, state.name().toLowerCase(Locale.ROOT)));
+                    json.endObject()
+                            .objects("clients", unmoved)
+                            .strings("unknown", unknown)
+                            .member("nextStep", next);
+                },
+                out -> {
+                    remains.print(out);
+                    unknown.forEach(it -> out.println("Not checked: " + it + "."));
+                    for (State state : State.values()) {
+                        List<String> names =
+                                states.keySet().stream()
+                                        .filter(it -> states.get(it) == state)
+                                        .toList();
+                        if (!names.isEmpty()) {
+                            out.println(
+                                    "Topics %s (%d): %s"
+                                            .formatted(
+                                                    state.words,
+                                                    names.size(),
+                                                    String.join(", ", names)));
+                        }
                     }
-                    findSenders(call, broker, found);
-                    return found.all();
-                };
-        List<Leftover> leftovers =
-                answers(call, all, it -> "broker '" + it.name() + "'", survey, problems).stream()
-                        .flatMap(List::stream)
-                        .filter(isIgnored(call).negate())
-                        .distinct()
-                        .toList();
-        return new Look(
-                all.stream().map(OldBroker::name).distinct().toList(),
-                problems,
-                leftovers,
-                problems.isEmpty() && leftovers.isEmpty());
+                    UnmovedClients.lines(unmoved).forEach(out::println);
+                    out.println("Next step: " + next);
+                });
     }
 
-    private static <S, T> List<T> answers(
+    private static void afterTheDrain(Invocation call) {
+        boolean isRetiring =
+                call.context()
+                        .filter(it -> !it.oldServers(Context.RETIRED_BROKERS).isEmpty())
+                        .isPresent();
+        if (call.context().isEmpty()
+                || call.has("registered")
+                || !(isRetiring || MixedCluster.of(call).problems().isEmpty())) {
+            throw new UsageProblem(
+                    "name Apache's brokers in the nodes' context, as "
+                            + Context.OLD_BROKERS
+                            + "=host:10911;host:10911; 'initCluster --switchFrom' does that");
+        }
+        CloseCheck.Look look = CloseCheck.look(call, CloseCheck.quietMillis(call), true);
+        boolean isDone = !isRetiring && look.open().isEmpty() && look.problems().isEmpty();
+        String next = isDone ? "none" : FINISH;
+        call.exitWith(isDone ? 0 : 1);
+        call.answerMembers(
+                json -> json.strings("problems", look.problems()).member("nextStep", next),
+                out -> {
+                    out.println(
+                            isRetiring
+                                    ? "The old brokers are drained, but not retired yet."
+                                    : "No old broker is registered with the nodes, and the context names none.");
+                    CloseCheck.printClients(look, out);
+                    out.println("Next step: " + next);
+                });
+    }
+
+    private static List<Client> unmoved(Invocation call, MixedCluster cluster) {
+        UnmovedClients clients = cluster.clients(call, new OldNameServers(call, cluster));
+        return Stream.concat(
+                        clients.consumers(clients.groups()).stream(), clients.producers().stream())
+                .toList();
+    }
+
+    private static String nextStep(
             Invocation call,
-            List<S> servers,
-            Function<S, String> name,
-            Function<S, T> question,
-            List<String> problems) {
-        List<Asked<T>> asked = Asked.each(call.fanout(), servers, name, question);
-        asked.stream()
-                .filter(it -> it.answer().isEmpty())
-                .forEach(it -> problems.add(it.server() + " can't be asked: " + it.problem()));
-        return asked.stream().flatMap(it -> it.answer().stream()).toList();
-    }
-
-    /** Whether a slave has no master, or one that has come back with less of the log. */
-    private static boolean hasOwnMessages(
-            Invocation call, OldBroker slave, List<OldBroker> all, List<String> problems) {
-        List<OldBroker> set = all.stream().filter(it -> it.name().equals(slave.name())).toList();
-        Optional<OldBroker> master = set.stream().filter(OldBroker::isMaster).findFirst();
-        String evidence = "";
-        if (master.isEmpty()) {
-            slave.takeOffsetsOf(set);
-            evidence =
-                    slave.node().isMaster() ? " is not the master that the NameServers name" : "";
-        } else if (slave.logEnd() > master.get().logEnd()
-                // The two were asked at different moments.
-                && slave.logEnd()
-                        > Asked.of(slave.name(), master.get().member()::logEnd)
-                                .answer()
-                                .orElse(0L)) {
-            evidence = " has more of the log than its master";
+            MixedCluster cluster,
+            Optional<Collection<State>> topics,
+            List<Client> unmoved) {
+        if (cluster.oldBrokers().isEmpty() && !cluster.obstacles().isEmpty()) {
+            return "mqadmin topicSwitch --prepare";
         }
-        if (!evidence.isEmpty()
-                && !MixedCluster.names(call, MixedCluster.IGNORE_MASTER).contains(slave.name())) {
-            String who = "broker '" + slave.name() + "' at " + slave.node().address();
-            problems.add(MixedCluster.lacksMaster(slave.name(), who + evidence));
+        if (!cluster.obstacles().isEmpty() || topics.isEmpty()) {
+            return "mend what is not checked, and look again.";
         }
-        return master.isEmpty() || !evidence.isEmpty();
-    }
-
-    /** A producer that names its queue needs no writable route, and one that sends once a night can't be seen. */
-    private static void findSenders(Invocation call, OldBroker broker, Leftovers found) {
-
-        if (broker.mayBecomeMaster()
-                && !SendFence.refusesSends(broker.settings(), call.clock().millis())) {
-            found.add(
-                    Kind.SENDERS,
-                    1,
-                    "it still takes sends, also for read-only topics; when all topics have moved, run: mqadmin updateBrokerConfig -b %s -k %s -v %s"
-                            .formatted(
-                                    broker.node().address(),
-                                    SendFence.SENDS_FROM,
-                                    SendFence.YEAR_3000));
-        } else if (broker.isMaster()) {
-            Member member = broker.member();
-            boolean isStill =
-                    member.status("dispatchBehindBytes") == 0 && member.logEnd() == broker.logEnd();
-            found.add(Kind.SENDERS, isStill ? 0 : 1, "it has stored messages during the check");
+        if (unmoved.stream().anyMatch(Client::isCertain)) {
+            return "restart the applications with the NameServers " + call.nameServers();
         }
-    }
-
-    private static Predicate<Leftover> isIgnored(Invocation call) {
-        List<String> groups = MixedCluster.names(call, "ignoreGroup");
-        List<String> topics = MixedCluster.names(call, "ignoreTopic");
-        List<String> flags =
-                Stream.of(Kind.values())
-                        .filter(it -> call.arguments().has(it.flag))
-                        .map(it -> "--" + it.flag)
-                        .toList();
-        return it ->
-                groups.contains(it.group())
-                        || topics.contains(it.topic())
-                        || topics.contains(LightQueueName.parentIn(it.topic()))
-                        || flags.contains(it.option());
-    }
-
-    private static void print(Look look, PrintStream out) {
-        look.problems.forEach(it -> out.println("Not checked: " + it + "."));
-        for (String broker : look.oldBrokers) {
-            List<Leftover> own =
-                    look.leftovers.stream().filter(it -> it.brokerName().equals(broker)).toList();
-            if (!own.isEmpty()) {
-                out.println(broker + " is still needed:");
-                own.forEach(it -> out.println("  " + it.text() + " (" + it.option() + ")"));
-            } else if (look.problems.isEmpty()) {
-                out.println(broker + " can be stopped.");
-            } else {
-                out.println(broker + " must run until everything is checked.");
-            }
+        if (!topics.get().stream().allMatch(State::isFinal)) {
+            return "mqadmin topicSwitch --all, and then -t with each topic that needs order";
         }
-        if (!look.leftovers.isEmpty()) {
-            out.println("The option in brackets gives up what its line names.");
-        }
+        return cluster.outages().isEmpty()
+                ? FINISH
+                : "start the old brokers that are down, or give them up as the lines above say.";
     }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.admin.cli.pipe;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apogeemq.admin.output.StrictText;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
@@ -104,8 +105,11 @@ final class MessageLine {
         return false;
     }
 
-    /** @param source empty unless the line names its broker and queue */
-    record Read(Message.Builder message, Optional<SourceQueue> source) {}
+    /**
+     * @param source empty unless the line names its broker and queue
+     * @param originTopic that of a dead letter or retry which is put back, or else empty
+     */
+    record Read(Message.Builder message, Optional<SourceQueue> source, String originTopic) {}
 
     static Read read(String topic, String line) {
         JsonObject object;
@@ -119,10 +123,15 @@ final class MessageLine {
         }
         Message.Builder message = Message.builder(topic);
         Optional<SourceQueue> source;
+        String origin = "";
         try {
             Map<String, JsonValue> members = members(object);
             members.forEach((name, value) -> set(message, name, value));
             source = source(members.get("brokerName"), members.get("queueId"));
+            if (GroupName.ofRetryOrDeadLetterTopic(topic).isPresent()
+                    && members.containsKey("originTopic")) {
+                origin = text("originTopic", members.get("originTopic"));
+            }
         } catch (WireJsonException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -133,7 +142,7 @@ final class MessageLine {
             throw new IllegalArgumentException(
                     "'$ref' can't be the only property; add another, or use --property");
         }
-        return new Read(message, source);
+        return new Read(message, source, origin);
     }
 
     /** Lines from elsewhere may have anything under these names, or nothing. */

@@ -10,6 +10,7 @@ import io.apogeemq.admin.operations.UsageProblem;
 import io.apogeemq.admin.output.TypedTime;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -179,13 +180,24 @@ public final class ProduceCommand {
                         isJson
                                 ? MessageLine.read(topic, line)
                                 : new MessageLine.Read(
-                                        Message.builder(topic).body(line), Optional.empty());
-                sender.add(lines.number(), completed(read.message(), advice), read.source());
+                                        Message.builder(topic).body(line), Optional.empty(), "");
+                sender.add(
+                        lines.number(),
+                        fromOrigin(completed(read.message(), advice), read.originTopic()),
+                        read.source());
             }
         } catch (IllegalArgumentException e) {
             sender.flush();
             throw sender.stopAt(lines.number(), e.getMessage());
         }
+    }
+
+    /** A listener gets a redriven dead letter under this topic. */
+    private static Message fromOrigin(Message message, String topic) {
+        return topic.isEmpty()
+                ? message
+                : message.withProperties(
+                        message.properties().with(PropertyKeys.RETRY_TOPIC, topic));
     }
 
     /** An option replaces what a line says. */

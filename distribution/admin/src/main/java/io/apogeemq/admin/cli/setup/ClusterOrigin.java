@@ -10,11 +10,24 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.cli.Option;
 
 /** Where the secrets, authority and settings of a new cluster come from. Threads: confined to the main thread. */
-sealed interface ClusterOrigin extends AutoCloseable permits ClusterOrigin.Generated, FollowedSite {
+sealed interface ClusterOrigin extends AutoCloseable
+        permits ClusterOrigin.Generated, FollowedSite, SwitchOrigin {
     static ClusterOrigin of(Invocation call, List<String> nodes) {
+        boolean switches = call.has(SwitchOrigin.OPTION);
+        for (Option option : SwitchOrigin.options().getOptions()) {
+            if (!switches && call.has(option.getLongOpt())) {
+                throw new UsageProblem(
+                        "--" + option.getLongOpt() + " goes with --" + SwitchOrigin.OPTION);
+            }
+        }
         if (call.arguments().has(FollowedSite.OPTION)) {
+            if (switches) {
+                throw new UsageProblem(
+                        "a standby follows nodes; leave out --" + SwitchOrigin.OPTION);
+            }
             if (call.arguments().has(NodeKeys.PREFIX.name())
                     || call.arguments().has("clusterName")) {
                 throw new UsageProblem(
@@ -25,13 +38,18 @@ sealed interface ClusterOrigin extends AutoCloseable permits ClusterOrigin.Gener
         int most = nodes.size() < ClusterPlan.COPIES ? nodes.size() : ClusterPlan.MAX_NODES;
         int sets = call.arguments().intOr("replicaSets", nodes.size(), 1, most);
         String prefix =
-                call.arguments().text(NodeKeys.PREFIX.name()).orElse(ClusterPlan.USUAL_PREFIX);
+                call.arguments()
+                        .text(NodeKeys.PREFIX.name())
+                        .orElse(switches ? SwitchOrigin.PREFIX : ClusterPlan.USUAL_PREFIX);
         Optional<String> expected = ClusterPlan.expectedOfPrefix(prefix);
         if (expected.isPresent()) {
             throw new UsageProblem(
                     "--replicaSetPrefix '" + prefix + "': expected " + expected.get());
         }
-        Optional<String> name = call.arguments().text("clusterName");
+        Optional<String> name =
+                call.arguments()
+                        .text("clusterName")
+                        .or(() -> Optional.of(SwitchOrigin.CLUSTER).filter(any -> switches));
         if (name.filter(it -> !it.matches("\\w[\\w-]{0,63}"))
                 .isPresent()) { // topics are named after it
             throw new UsageProblem(
@@ -39,8 +57,14 @@ sealed interface ClusterOrigin extends AutoCloseable permits ClusterOrigin.Gener
                             + name.get()
                             + "': expected up to 64 letters, digits, hyphens and underscores");
         }
-        return new Generated(
-                sets, prefix, name, Authority.ofNewCluster(call.arguments()), Secrets.generate());
+        var own =
+                new Generated(
+                        sets,
+                        prefix,
+                        name,
+                        Authority.ofNewCluster(call.arguments()),
+                        Secrets.generate(List.of()));
+        return switches ? SwitchOrigin.ask(call, own, nodes) : own;
     }
 
     int replicaSets();
@@ -53,6 +77,15 @@ sealed interface ClusterOrigin extends AutoCloseable permits ClusterOrigin.Gener
     String context(ClusterPlan plan);
 
     void addSecrets(NewFiles files, Path folder);
+
+    default String administrator() {
+        return "admin";
+    }
+
+    /** What the operator should know of it. */
+    default List<String> notes() {
+        return List.of();
+    }
 
     default ConfigFile settingsOver(ConfigFile usual) {
         return usual;
@@ -77,6 +110,11 @@ sealed interface ClusterOrigin extends AutoCloseable permits ClusterOrigin.Gener
             Authority authority,
             Secrets secrets)
             implements ClusterOrigin {
+
+        Generated with(Secrets others) {
+            return new Generated(replicaSets, prefix, clusterName, authority, others);
+        }
+
         @Override
         public String context(ClusterPlan plan) {
             return AdminFolder.newContext(

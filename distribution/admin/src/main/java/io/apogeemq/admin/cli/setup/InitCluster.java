@@ -32,7 +32,7 @@ public final class InitCluster {
               bin/mqnode %1$s
             Keep %2$s to yourself. Check the cluster, and create topics and users, with it:
               bin/mqadmin --context %2$s doctor
-            The console is at %3$s, and the password of 'admin' is in context.conf.
+            The console is at %3$s, and the password of '%6$s' is in context.conf.
 
             An application needs a user of its own, a copy of %4$s, and the lines for its client.
 
@@ -86,9 +86,14 @@ public final class InitCluster {
                         "stateDir",
                         "where each machine keeps messages and logs (default: the node's folder)")
                 .with(Authority.options())
+                .value(
+                        SwitchOrigin.OPTION,
+                        "take the settings and users of Apache's running cluster with these NameServers; the names are then Nodes and mq")
+                .with(SwitchOrigin.options())
                 .examples(
                         "--nodes mq1@a,mq2@b,mq3@c --sharedName mq.example.com --dir cluster",
                         "--nodes 10.0.0.1,10.0.0.2,10.0.0.3 --replicaSets 1 --certificates issued",
+                        "--nodes mq1,mq2,mq3 --switchFrom 192.0.2.9:9876 --credentials old-admin.conf --aclFile plain_acl.yml",
                         "--nodes dr1,dr2,dr3 --standbyOf cluster/admin --dir standby")
                 .runsOffline(InitCluster::run);
     }
@@ -115,6 +120,7 @@ public final class InitCluster {
                     call,
                     new ClientSettings(first.now(), shared),
                     new ZoneText(first.now(), zones),
+                    origin,
                     dir);
         }
     }
@@ -205,7 +211,12 @@ public final class InitCluster {
         }
     }
 
-    private static void print(Invocation call, ClientSettings clients, ZoneText zones, Path dir) {
+    private static void print(
+            Invocation call,
+            ClientSettings clients,
+            ZoneText zones,
+            ClusterOrigin origin,
+            Path dir) {
         ClusterPlan plan = clients.plan();
         List<String> folders =
                 plan.nodes().stream()
@@ -238,10 +249,12 @@ public final class InitCluster {
                                     ShellQuoting.word(admin.toString()),
                                     console,
                                     ca,
-                                    clients.text())
+                                    clients.text(),
+                                    origin.administrator())
                             .lines()
                             .forEach(out::println);
                 });
+        origin.notes().forEach(call::say);
         zones.warn(call);
     }
 }

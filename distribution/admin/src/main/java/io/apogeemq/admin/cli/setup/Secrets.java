@@ -3,6 +3,7 @@ package io.apogeemq.admin.cli.setup;
 import io.apogeemq.common.access.Credentials;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HexFormat;
 
 /**
@@ -13,11 +14,16 @@ import java.util.HexFormat;
 record Secrets(Credentials admin, Credentials servers, String passwordKey) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    static Secrets generate() {
+    /** @param taken the names of users that the cluster will get */
+    static Secrets generate(Collection<String> taken) {
         return new Secrets(
-                new Credentials("admin", password()),
-                new Credentials("servers", password()),
+                new Credentials(unused("admin", taken), password()),
+                new Credentials(unused("servers", taken), password()),
                 Base64.getEncoder().encodeToString(random(32)));
+    }
+
+    private static String unused(String name, Collection<String> taken) {
+        return taken.contains(name) ? unused("nodes-" + name, taken) : name;
     }
 
     static String password() {

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.operations.growth;
 
-import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -113,21 +113,21 @@ final class BlindClients {
                                 side
                                         .brokers()
                                         .ask(broker, it -> producersAt(side.brokers().admin(), it))
+                                        .orElse(Map.of())
                                         .entrySet()
                                         .stream())
                 .filter(it -> !it.getKey().equals(GroupName.CLIENT_INNER_PRODUCER))
                 .flatMap(it -> it.getValue().stream());
     }
 
-    private static Map<String, List<ConnectedProducer>> producersAt(
+    /** Empty if the broker is too old to tell. */
+    static Optional<Map<String, List<ConnectedProducer>>> producersAt(
             AdminClient admin, String address) {
         try {
-            return admin.cluster().producers(address);
+            return Optional.of(admin.cluster().producers(address));
         } catch (BrokerRefusedException e) {
             if (e.isUnsupported()) {
-                throw new CommandFailed(
-                        "the broker %s does not list its producers, so it is not known whether they see the nodes; upgrade it to the latest 4.9"
-                                .formatted(address));
+                return Optional.empty();
             }
             throw e;
         }

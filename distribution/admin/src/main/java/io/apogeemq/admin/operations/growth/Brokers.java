@@ -40,6 +40,8 @@ public final class Brokers {
     private final AdminClient admin;
     private final Map<String, String> masters = new HashMap<>(); // addresses by broker name
 
+    private Set<String> withStandIns = Set.of();
+
     public Brokers(AdminClient admin) {
         this.admin = admin;
     }
@@ -48,8 +50,29 @@ public final class Brokers {
         return admin;
     }
 
+    /** From now on, a slave answers for each of these brokers while it has no master. */
+    public void readFromSlaves(Collection<String> brokers) {
+        withStandIns = Set.copyOf(brokers);
+    }
+
+    /** The address of the slave that answers for this broker now, if one does. */
+    public Optional<String> standIn(String broker) {
+        if (!withStandIns.contains(broker) || masters.containsKey(broker)) {
+            return Optional.empty();
+        }
+        return admin.cluster().brokers().stream()
+                .filter(it -> it.brokerName().equals(broker))
+                .findFirst()
+                .filter(it -> !it.isMaster())
+                .map(BrokerNode::address);
+    }
+
     /** @param request takes the address of the master */
     public <T> T ask(String broker, Function<String, T> request) {
+        Optional<String> slave = standIn(broker);
+        if (slave.isPresent()) {
+            return askAt(broker, slave.get(), request);
+        }
         String address =
                 masters.computeIfAbsent(broker, it -> admin.cluster().master(it).address());
         try {

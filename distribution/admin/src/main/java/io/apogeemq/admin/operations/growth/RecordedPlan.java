@@ -191,9 +191,10 @@ public final class RecordedPlan {
                 () -> send(broker, new GrowthStep(reached, step.change().apply(broker), false)));
         take(broker, reached);
         if (isNew && plan.brokers().size() > 1) {
-            report.say(
-                    "  broker '%s' has recorded step %d for topic '%s'"
-                            .formatted(broker, reached.step(), plan.topic()));
+            session.call()
+                    .detail(
+                            "  broker '%s' has recorded step %d for topic '%s'"
+                                    .formatted(broker, reached.step(), plan.topic()));
         }
     }
 

@@ -40,13 +40,13 @@ public final class Report {
     /** Shows the plan, which also becomes part of a JSON result. */
     public void show(Plan shown) {
         plan = Optional.of(shown);
-        shown.lines().forEach(this::say);
+        shown.lines().forEach(call::detail);
     }
 
     /** Announces a step of the plan that was shown, counted from 0. */
     public void step(int index) {
         var steps = plan.orElseThrow().steps();
-        say("Step " + (index + 1) + " of " + steps.size() + ": " + steps.get(index));
+        call.detail("Step " + (index + 1) + " of " + steps.size() + ": " + steps.get(index));
     }
 
     /** Prints a line of progress. */

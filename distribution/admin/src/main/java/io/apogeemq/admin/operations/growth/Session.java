@@ -36,7 +36,7 @@ public record Session(Brokers brokers, Report report, PlanOptions options, JobCo
     /** Gives clients time to fetch a route, which no server can observe. */
     void awaitRoutes() {
         if (!options.routeWait().isZero()) {
-            report.say("  waiting " + routeWaitWords() + " for clients to fetch the route");
+            call.detail("  waiting " + routeWaitWords() + " for clients to fetch the route");
             report.sleep(options.routeWait());
         }
     }

@@ -51,11 +51,12 @@ public record Side(Brokers brokers, String topic, List<String> names) {
         return names.stream().flatMap(it -> find(it).stream()).toList();
     }
 
-    /** For brokers without a plan of this topic. */
+    /** For brokers without a plan of this topic. A slave that stands in can't be changed, and is left out. */
     void changePerm(IntUnaryOperator change) {
         for (String broker : names) {
             find(broker)
                     .filter(it -> change.applyAsInt(it.perm()) != it.perm())
+                    .filter(any -> brokers.standIn(broker).isEmpty())
                     .ifPresent(
                             now ->
                                     brokers.tell(
@@ -73,7 +74,7 @@ public record Side(Brokers brokers, String topic, List<String> names) {
     }
 
     /** The groups that have an offset in the topic, or a member that subscribes to it. */
-    SortedSet<String> groups() {
+    public SortedSet<String> groups() {
         SortedSet<String> groups = new TreeSet<>();
         names.forEach(
                 broker ->

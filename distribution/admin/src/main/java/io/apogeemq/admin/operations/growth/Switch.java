@@ -1,6 +1,7 @@
 package io.apogeemq.admin.operations.growth;
 
 import io.apogeemq.admin.operations.CommandFailed;
+import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
  * The last broker of the plan sets the pause, and lifts it with the last record. So producers never see a part of the queues.
  */
 public final class Switch implements Operation {
+    public static final String COMMAND = "topicSwitch";
+
     // Names of notes. The first three list brokers.
     public static final String OLD = "old";
     public static final String OLD_WRITABLE = "oldWritable";
@@ -39,6 +43,9 @@ public final class Switch implements Operation {
     public static final String IS_BACK = "isBack";
     public static final String KEEPS_ORDER = "keepsOrder";
     public static final String IS_THERE = "isThere";
+
+    /** The option that names the old replica sets whose master is lost. */
+    public static final String IGNORE_MASTER = "ignoreMaster";
 
     private static final int DECISIVE = 3; // a step
     private static final int MOST_NAMED = 5;
@@ -59,8 +66,18 @@ public final class Switch implements Operation {
     private final Side nodes;
     private final Side old;
     private final SwitchingGroups groups;
+    private final List<String> leftOut;
 
-    public Switch(Session session, RecordedPlan recorded, List<String> allNodeSets) {
+    /**
+     * @param lacking the old brokers that have no master now
+     * @param gone those of them that have no slave either
+     */
+    public Switch(
+            Session session,
+            RecordedPlan recorded,
+            List<String> allNodeSets,
+            Set<String> lacking,
+            Set<String> gone) {
         this.session = session;
         this.recorded = recorded;
         this.allNodeSets = allNodeSets;
@@ -69,7 +86,24 @@ public final class Switch implements Operation {
         this.isBack = Boolean.parseBoolean(plan.note(IS_BACK));
         this.keepsOrder = Boolean.parseBoolean(plan.note(KEEPS_ORDER));
         this.nodes = new Side(session.brokers(), topic, plan.brokers());
-        this.old = new Side(session.brokers(), topic, ClusterPlan.split(plan.note(OLD)));
+        List<String> planned = ClusterPlan.split(plan.note(OLD));
+        // Without order, it only matters that a topic opens on the nodes. A stop must reach all
+        // that it has closed.
+        boolean needsMasters =
+                isBack || keepsOrder || session.options().mode() == PlanOptions.Mode.STOP;
+        List<String> spared =
+                planned.stream()
+                        .filter(it -> !needsMasters || session.names(IGNORE_MASTER).contains(it))
+                        .toList();
+        session.brokers().readFromSlaves(spared);
+        this.leftOut = spared.stream().filter(lacking::contains).toList();
+        this.old =
+                new Side(
+                        session.brokers(),
+                        topic,
+                        planned.stream()
+                                .filter(it -> !(spared.contains(it) && gone.contains(it)))
+                                .toList());
         this.groups = new SwitchingGroups(session, isBack ? nodes : old, isBack ? old : nodes);
     }
 
@@ -83,8 +117,12 @@ public final class Switch implements Operation {
             return new Plan("leave topic '" + topic + "' as it is", List.of(), List.of("nothing"));
         }
         return new Plan(
-                "switch topic '%s' from %s to %s"
-                        .formatted(topic, groups.source().names(), groups.target().names()),
+                "switch topic '%s' from %s to %s%s"
+                        .formatted(
+                                topic,
+                                groups.source().names(),
+                                groups.target().names(),
+                                keepsOrder ? ", in order" : ""),
                 steps().stream().map(Step::words).toList(),
                 List.of(
                         keepsOrder
@@ -98,7 +136,7 @@ public final class Switch implements Operation {
 
     @Override
     public List<String> accessGaps() {
-        return List.of(); // the nodes only log what they would refuse
+        return List.of(); // the first step finds the clients that the target refuses
     }
 
     private List<Step> steps() {
@@ -183,7 +221,14 @@ public final class Switch implements Operation {
 
     private TopicConfig created() {
         int queues = Integer.parseInt(recorded.plan().note(QUEUES));
-        return old.config(old.names().get(0)).withQueueNums(queues, queues).withPerm(0);
+        String model =
+                old.names().stream()
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        new CommandFailed(
+                                                "the old brokers of the topic are down; start one, or end the plan with --stop"));
+        return old.config(model).withQueueNums(queues, queues).withPerm(0);
     }
 
     private void awaitConsumers() {
@@ -197,8 +242,16 @@ public final class Switch implements Operation {
     /** A stopped group then holds up the plan, and not the producers. */
     private void awaitCatchingUp() {
         awaitConsumers();
-        var ends = groups.source().ranges();
-        recorded.await(() -> groups.unread(ends));
+        var readers =
+                new SwitchingGroups(
+                        session, drained(groups.source().names().stream()), groups.target());
+        var ends = readers.source().ranges();
+        recorded.await(() -> readers.unread(ends));
+    }
+
+    /** An orderly consumer reads no slave, since only a master locks queues. */
+    private Side drained(Stream<String> brokers) {
+        return old.on(brokers.filter(it -> !leftOut.contains(it)));
     }
 
     /** Apache's brokers take sends for a read-only topic, so only queues that stay still show that all producers have stopped. */
@@ -206,7 +259,7 @@ public final class Switch implements Operation {
         old.changePerm(isBack ? AS_IT_IS : CLOSED);
         session.awaitRoutes();
         // The target may have been open before, and its keys then change their queues too.
-        Side both = old.on(Stream.concat(old.names().stream(), nodes.names().stream()));
+        Side both = drained(Stream.concat(old.names().stream(), nodes.names().stream()));
         var readers = new SwitchingGroups(session, both, groups.target());
         recorded.await(
                 () -> {
@@ -239,7 +292,9 @@ public final class Switch implements Operation {
         String place = isBack ? "the old brokers" : "the nodes";
         if (isThere()) {
             return new Outcome(
-                    "done", "Topic '%s' takes its messages on %s already.".formatted(topic, place));
+                    "done",
+                    "Topic '%s' takes its messages on %s already.".formatted(topic, place)
+                            + ofMissingMasters());
         }
         List<Step> steps = steps();
         if (recorded.plan().step() <= 1) {
@@ -256,7 +311,22 @@ public final class Switch implements Operation {
         return new Outcome(
                 "done",
                 "Topic '%s' takes its messages on %s. Its groups still read what the other side has."
-                        .formatted(topic, place));
+                                .formatted(topic, place)
+                        + ofMissingMasters());
+    }
+
+    private String ofMissingMasters() {
+        List<String> open =
+                Stream.concat(
+                                leftOut.stream(),
+                                old.names().stream()
+                                        .filter(it -> session.brokers().standIn(it).isPresent()))
+                        .distinct()
+                        .toList();
+        return open.isEmpty()
+                ? ""
+                : " It is still writable on %s, so repeat this command when the master is back."
+                        .formatted(String.join(", ", open));
     }
 
     /** Apache's clients fetch routes and send heartbeats every 30 s. */
@@ -279,8 +349,8 @@ public final class Switch implements Operation {
         }
         SortedSet<String> doubtful = clients.doubtful();
         if (!doubtful.isEmpty()) {
-            session.report()
-                    .say(
+            session.call()
+                    .detail(
                             "warning: %d other producers are not connected to the target, such as %s. Their connections have sent none of the last %d messages of each queue. If one can't see the target and sends to this topic later, that fails."
                                     .formatted(
                                             doubtful.size(),
@@ -299,18 +369,18 @@ public final class Switch implements Operation {
             throw new CommandFailed(
                     "too late to stop, the target may have taken messages: run the command to its end, and then switch the topic back");
         }
-        // First, since this is refused if another mqadmin has gone on meanwhile.
-        nodes.names().forEach(broker -> recorded.end(broker, Optional::empty));
-        List<String> wereOpen = ClusterPlan.split(recorded.plan().note(OLD_WRITABLE));
-        if (step >= DECISIVE - 1) { // a pause still hides this
-            old.on(wereOpen.stream()).changePerm(OPEN);
-            old.on(old.names().stream().filter(it -> !wereOpen.contains(it))).changePerm(CLOSED);
+        // The plan goes last, so that a stop which fails here can be repeated. A pause still hides
+        // the change.
+        restoreOld(step);
+        try {
+            nodes.names().forEach(broker -> recorded.end(broker, () -> unpaused(broker)));
+        } catch (CommandFailed e) {
+            if (hasChangedOld(step) && !(e.getCause() instanceof ClientException)) {
+                old.changePerm(isBack ? OPEN : CLOSED); // another mqadmin has gone on
+            }
+            throw e;
         }
-        nodes.changePerm(
-                perm ->
-                        perm == QueuePermission.PAUSED
-                                ? (isBack ? OPEN : CLOSED).applyAsInt(perm)
-                                : perm);
+        restoreOld(step); // such a one may have repeated its change instead
         for (String broker : ClusterPlan.split(recorded.plan().note(CREATED_ON))) {
             if (nodes.find(broker)
                     .filter(it -> !it.isWritable())
@@ -321,6 +391,37 @@ public final class Switch implements Operation {
         }
         return new Outcome(
                 "stopped", "Stopped. Topic '" + topic + "' takes its messages where it did.");
+    }
+
+    /** The step that follows this one may have been prepared. */
+    private boolean hasChangedOld(int step) {
+        return step >= (isBack ? DECISIVE - 1 : DECISIVE);
+    }
+
+    private void restoreOld(int step) {
+        if (!hasChangedOld(step)) {
+            return;
+        }
+        List<String> wereOpen = ClusterPlan.split(recorded.plan().note(OLD_WRITABLE));
+        try {
+            old.on(old.names().stream().filter(wereOpen::contains)).changePerm(OPEN);
+            old.on(old.names().stream().filter(it -> !wereOpen.contains(it))).changePerm(CLOSED);
+        } catch (ClientException e) {
+            throw new CommandFailed(
+                    e.getMessage()
+                            + ". Repeat --stop when that broker is back. To send to the nodes at once, whatever the order, use --stop --force",
+                    e);
+        }
+    }
+
+    private Optional<TopicChange> unpaused(String broker) {
+        return nodes.find(broker)
+                .filter(it -> it.perm() == QueuePermission.PAUSED)
+                .map(
+                        it ->
+                                TopicChange.of(
+                                        it.withPerm(
+                                                (isBack ? OPEN : CLOSED).applyAsInt(it.perm()))));
     }
 
     /** Asks no old broker, since that may be gone. */

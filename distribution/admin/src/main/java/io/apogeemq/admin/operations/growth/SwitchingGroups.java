@@ -5,6 +5,7 @@ import io.apogeemq.admin.operations.CommandFailed;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
@@ -28,7 +29,20 @@ public record SwitchingGroups(Session session, Side source, Side target) {
 
     /** A group may serve other topics at the target, so it keeps there what an operator has set. */
     void copySettings(List<String> targets) {
-        Set<String> groups = source.groups();
+        copySettings(source.groups(), targets);
+    }
+
+    /** Also those of the groups that have read no topic yet, or none that has moved. */
+    public void copyAllSettings() {
+        Set<String> groups = new TreeSet<>();
+        source.names()
+                .forEach(it -> groups.addAll(source.ask(it, BrokerContents::groups).keySet()));
+        groups.removeIf(it -> GroupName.isSystem(it) || GroupName.problem(it).isPresent());
+        groups.removeAll(List.of(ApachesProxy.GROUP, DeadLetterMove.READER));
+        copySettings(groups, target.names());
+    }
+
+    private void copySettings(Set<String> groups, List<String> targets) {
         Map<String, SubscriptionGroupConfig> wanted = new TreeMap<>();
 
         for (String broker : source.names()) {
@@ -145,6 +159,13 @@ public record SwitchingGroups(Session session, Side source, Side target) {
                 || groups.stream().filter(this::isAwaited).anyMatch(this::hasOrderlyMember);
     }
 
+    /** Those that can't say it, since no member runs. */
+    public List<String> stopped() {
+        return source.groups().stream()
+                .filter(it -> isAwaited(it) && source.members(it).isEmpty())
+                .toList();
+    }
+
     private boolean hasOrderlyMember(String group) {
         String problem = "";
         for (Side.Member member : source.members(group)) {
@@ -181,18 +202,10 @@ public record SwitchingGroups(Session session, Side source, Side target) {
      */
     Remaining poppersWithoutTarget() {
         List<Remaining> all = new ArrayList<>();
-        Brokers brokers = session.brokers();
         for (String group : source.groups().stream().filter(this::isAwaited).toList()) {
             for (String broker : source.names()) {
-                List<Assignment> queues =
-                        brokers.ask(
-                                broker,
-                                it ->
-                                        brokers.admin()
-                                                .groups()
-                                                .assignableQueues(it, group, source.topic()));
-                if (queues.stream()
-                                .anyMatch(it -> it.mode().equals(QueryAssignmentResponseBody.POP))
+                List<Assignment> queues = assignable(broker, group);
+                if (pops(queues)
                         && !queues.stream()
                                 .map(it -> it.messageQueue().brokerName())
                                 .toList()
@@ -206,6 +219,26 @@ public record SwitchingGroups(Session session, Side source, Side target) {
             }
         }
         return Remaining.of(all);
+    }
+
+    /** Whether a group that counts pops the topic. */
+    public boolean hasPopper() {
+        return source.groups().stream()
+                .filter(this::isAwaited)
+                .anyMatch(
+                        group ->
+                                source.names().stream()
+                                        .anyMatch(it -> pops(assignable(it, group))));
+    }
+
+    private List<Assignment> assignable(String broker, String group) {
+        Brokers brokers = session.brokers();
+        return brokers.ask(
+                broker, it -> brokers.admin().groups().assignableQueues(it, group, source.topic()));
+    }
+
+    private static boolean pops(List<Assignment> queues) {
+        return queues.stream().anyMatch(it -> it.mode().equals(QueryAssignmentResponseBody.POP));
     }
 
     /** The messages below these ends of the source that some group has yet to consume. */

@@ -26,6 +26,10 @@ public final class Leftovers {
                 "deadLetters",
                 "ignoreDeadLetters",
                 "don't count dead letters and given-up transactions"),
+        PROXY(
+                "proxy",
+                "ignoreProxy",
+                "don't wait for Apache's proxies, which lose the order of FIFO groups without their brokers"),
         ROCKS_DB(
                 "rocksDb",
                 "ignoreRocksDb",

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.operations.migrate;
 
+import io.apogeemq.admin.cluster.Asked;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.DelayKeys;
@@ -59,6 +60,16 @@ public record Member(Cluster cluster, String address) {
 
     boolean isApache4() {
         return isApache() && !settings().containsKey("timerWheelEnable");
+    }
+
+    /** Whether Apache's broker takes up a new {@code namesrvAddr} only at its next start. */
+    public boolean needsRestartForNameServers(Map<String, String> settings) {
+        return "true".equals(settings.get("fetchNamesrvAddrByAddressServer"))
+                || Asked.of(address, () -> cluster.brokerStatus(address))
+                        .answer()
+                        .map(it -> it.getOrDefault("brokerVersionDesc", ""))
+                        .orElse("")
+                        .matches("V(3_.*|4_[0-8]_.*|4_9_[0-3](_.*)?)");
     }
 
     /** Whether the NameServers send producers to this broker. */

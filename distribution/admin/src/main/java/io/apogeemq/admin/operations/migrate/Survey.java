@@ -42,6 +42,7 @@ public final class Survey {
         } else if (survey.usesRocksDb() && !survey.isOn("enableDLegerCommitLog")) {
             survey.found.add(Advice.step("rocksdb"));
         }
+        survey.step("restart", broker.needsRestartForNameServers(settings));
         survey.found.addAll(StartCheck.of(settings));
         if (!zone.isEmpty()) {
             survey.found.add(Advice.setting(Severity.WARNING, "zone", Map.of("zone", zone)));
@@ -52,6 +53,7 @@ public final class Survey {
     private void examine() {
         boolean keepsOlderMessages = findFeatures();
         String way = way(keepsOlderMessages);
+        found.add(Advice.way("nodes"));
         found.add(Advice.way(way));
         if (!way.equals("beside")) {
             findSteps();

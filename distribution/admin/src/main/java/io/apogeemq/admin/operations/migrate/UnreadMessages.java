@@ -2,6 +2,8 @@ package io.apogeemq.admin.operations.migrate;
 
 import io.apogeemq.admin.cluster.Asked;
 import io.apogeemq.admin.cluster.contents.SystemTopics;
+import io.apogeemq.admin.operations.growth.ApachesProxy;
+import io.apogeemq.admin.operations.growth.DeadLetterMove;
 import io.apogeemq.admin.operations.growth.QueueRanges;
 import io.apogeemq.admin.operations.migrate.Leftovers.Kind;
 import io.apogeemq.client.admin.AdminClient;
@@ -35,9 +37,6 @@ import java.util.function.Function;
  * only what that knows. Threads: confined to one.
  */
 public final class UnreadMessages {
-    /** Apache's proxies tell each other of their consumers through it. */
-    private static final String PROXY_TOPIC = "DefaultHeartBeatSyncerTopic";
-
     /** Apache's 5.x broker notes under such a name how far the slowest member of a group has pulled. */
     private static final String BROADCAST_SUFFIX = "@broadcast";
 
@@ -67,7 +66,12 @@ public final class UnreadMessages {
         this.found = found;
         this.contents = broker.member().contents();
         this.groups = new TreeMap<>(contents.groups());
-        groups.keySet().removeIf(it -> GroupName.isSystem(it) || it.equals("CID_" + PROXY_TOPIC));
+        groups.keySet()
+                .removeIf(
+                        it ->
+                                GroupName.isSystem(it)
+                                        || it.equals(ApachesProxy.GROUP)
+                                        || it.equals(DeadLetterMove.READER));
     }
 
     public void find(SystemTopics system) {
@@ -94,7 +98,8 @@ public final class UnreadMessages {
         for (TopicConfig config : topics.values()) {
             String topic = config.topicName();
             boolean isSystem = system.contains(topic);
-            if (topic.equals(PROXY_TOPIC) || (isSystem && !system.mayBeUsedByApplications(topic))) {
+            if (topic.equals(ApachesProxy.TOPIC)
+                    || (isSystem && !system.mayBeUsedByApplications(topic))) {
                 continue;
             }
             if (config.isWritable()
@@ -230,7 +235,10 @@ public final class UnreadMessages {
                                 : offset;
                     };
             long unread = QueueRanges.unread(ranges, valid);
-            String group = reader.replaceFirst(BROADCAST_SUFFIX + '$', "");
+            String group =
+                    reader.equals(DeadLetterMove.READER)
+                            ? GroupName.ofRetryOrDeadLetterTopic(topic).orElse(reader)
+                            : reader.replaceFirst(BROADCAST_SUFFIX + '$', "");
             ofGroup(topic, group, "group '" + group + "'", unread, hint);
         }
     }
