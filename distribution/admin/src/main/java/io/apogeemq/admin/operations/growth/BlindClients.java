@@ -38,7 +38,9 @@ final class BlindClients {
         source.ranges()
                 .forEach(
                         (queue, range) -> {
-                            if (reader.queues().contains(queue)) {
+                            // No producer is connected to a slave, and that of 5.x refuses pulls.
+                            if (reader.queues().contains(queue)
+                                    && source.brokers().standIn(queue.brokerName()).isEmpty()) {
                                 reader.read(
                                         queue,
                                         Math.max(
