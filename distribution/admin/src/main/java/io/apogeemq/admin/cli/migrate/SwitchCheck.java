@@ -74,7 +74,14 @@ public final class SwitchCheck {
                         .toList();
         SortedMap<String, State> states = topics.answer().orElseGet(TreeMap::new);
         List<Client> unmoved = clients.answer().orElse(List.of());
-        String next = nextStep(call, cluster, topics.answer().map(Map::values), unmoved);
+        String next =
+                nextStep(
+                        call,
+                        cluster,
+                        topics.answer()
+                                .filter(any -> cluster.problems().containsAll(remains.problems()))
+                                .map(Map::values),
+                        unmoved);
         call.answerMembers(
                 json -> {
                     json.strings("oldBrokers", remains.oldBrokers())
@@ -148,6 +155,7 @@ public final class SwitchCheck {
                 .toList();
     }
 
+    /** @param topics empty if they, or a broker that runs, could not be checked */
     private static String nextStep(
             Invocation call,
             MixedCluster cluster,
