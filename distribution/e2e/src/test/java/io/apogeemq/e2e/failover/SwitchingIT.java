@@ -297,7 +297,7 @@ class SwitchingIT {
         step("death");
         desk.run(
                 "stopped",
-                "old updateSubGroup -c DefaultCluster -g %s\nmqadmin cloneGroupOffset -s %sapache4-push -d %1$s -t %s -o true"
+                "mqadmin updateSubGroup -c DefaultCluster -g %s\nmqadmin cloneGroupOffset -s %sapache4-push -d %1$s -t %s -o true"
                         .formatted(STOPPED, NAMESPACE, SINGLE));
         Excuse killed = traffic.excuse(Excuse.Harm.values());
         desk.kill("b");
