@@ -74,9 +74,9 @@ record Remains(
                     if (counted.contains(broker)) {
                         new WaitingMessages(broker).addTo(found);
                         new UnreadMessages(call.admin(), broker, counted, found).find(system);
+                        findProxies(call, broker, found);
                     }
                     findSenders(call, broker, found);
-                    findProxies(call, broker, found);
                     return found.all();
                 };
         List<Leftover> leftovers =
