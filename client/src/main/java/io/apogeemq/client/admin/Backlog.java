@@ -4,6 +4,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
@@ -253,7 +254,7 @@ public final class Backlog {
                 throw new BrokerRefusedException(
                         what,
                         address,
-                        e.code(),
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                         "this broker has no previews; nothing was changed");
             }
             throw e;
